@@ -17,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import STEP_COMMANDS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, objects
@@ -24,7 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
 
 STATES = ["staged", "before_deploy", "active", "reverted", "retired", "restricted", "proven", "reported", "removed", "leftovers"]
-STATES += ["stopped", "noted"]
+STATES += ["stopped", "noted", *STEP_COMMANDS, "command"]
 # The keys of an application's record that a cluster stores.
 NOTED = ("data_name", "origin", "data", "accounts")
 ARGUMENTS = {
@@ -35,6 +36,7 @@ ARGUMENTS = {
     "recorded": {"type": "bool", "default": False},
     "restarted": {"type": "str", "default": ""},
     "set": {"type": "str", "default": ""},
+    "argv": {"type": "list", "elements": "str"},
 }
 
 
@@ -45,7 +47,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
-        _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS, required_if=[("state", "command", ["argv"])])
         self._applications = Applications(task_vars or {}, self._templar)
         clusters = plain(clusters_of(self._applications.inventory)[0])
         name = args["cluster"] or self._cluster_of(args["tier"])
@@ -110,6 +112,10 @@ class ActionModule(ActionBase):
             return member.restrict()
         if state == "before_deploy":
             return member.before_deploy(self._wanted(member))
+        if state in STEP_COMMANDS:
+            return member.step_command(state, args["release"])
+        if state == "command":
+            return member.command(plain(args["argv"]))
         if state == "active":
             return member.activate(args["release"], None if args["recorded"] else self._wanted(member), args["restarted"])
         return member.revert(args["release"]) if state == "reverted" else member.retire() if state == "retired" else member.record_known_good(args["set"])

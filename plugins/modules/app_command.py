@@ -71,17 +71,10 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base import
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, shown
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, read_file, write_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import EFFECTS
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 LINES = 30
-# What each command's failure means.
-EFFECTS = {
-    "before_deploy": "No member of {tier} was changed.",
-    "smoke_test": "The new release of {tier} starts, but does not work.",
-    "after_deploy": "All members of {tier} keep the new release, and the next run repeats the command.",
-    "before_rollback": "The older release of {tier} does not fit the data, so nothing was rolled back.",
-    "after_restore": "The data are restored. Run the command again by `corrente run {tier}`.",
-}
 ONCE = ("before_deploy", "after_deploy")
 
 

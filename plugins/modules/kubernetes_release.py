@@ -34,6 +34,8 @@ options:
     description:
       - V(staged) compares the inventory with the cluster, and writes nothing. V(reported) only reads which releases the cluster has.
       - V(before_deploy) runs that command as a Job, once for each release.
+      - V(smoke_test), V(after_deploy), V(before_rollback) and V(after_restore) run that command of O(release) as a Job.
+      - V(command) runs O(argv) in the Job that the current release has for C(before_deploy).
       - V(active) applies O(release), and does not wait for its pods. V(reverted) applies the release before it.
       - V(retired) ends a switch, and removes old releases. V(proven) records the current release as the last known good one.
       - V(restricted) replaces the pods by ones that admit only the edge.
@@ -41,7 +43,7 @@ options:
       - V(stopped) ends all its pods for a restore. V(noted) records which data the applications in O(cluster) have.
     type: str
     choices: [staged, before_deploy, active, reverted, retired, restricted, proven, reported, removed, leftovers,
-              stopped, noted]
+              stopped, noted, smoke_test, after_deploy, before_rollback, after_restore, command]
     default: staged
   tier:
     description: Name of the application.
@@ -52,7 +54,7 @@ options:
     type: str
     default: ''
   release:
-    description: The release to activate, or the one that failed.
+    description: The release to activate, the one that failed, or the one whose command runs.
     type: str
     default: ''
   recorded:
@@ -67,6 +69,11 @@ options:
     description: Name of the release set, for O(state=proven).
     type: str
     default: ''
+  argv:
+    description: The program and its arguments, for O(state=command). Everybody who can read Jobs sees them.
+    type: list
+    elements: str
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""
@@ -79,7 +86,7 @@ EXAMPLES = r"""
 RETURN = r"""
 state:
   description: V(new), V(changed), V(drifted), V(reload) for new certificates or a new registry login only, or V(current).
-  returned: unless O(state) is V(before_deploy), V(removed), V(leftovers), V(stopped) or V(noted)
+  returned: unless O(state) runs a Job, or is V(removed), V(leftovers), V(stopped) or V(noted)
   type: str
 reasons:
   description: What differs.

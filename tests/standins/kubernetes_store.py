@@ -24,6 +24,8 @@ class Stored(Api):
     def __init__(self):
         super().__init__("", "", "platform")
         self.objects, self.writes = {}, 10**6
+        # The command of each Job that has run. Those with the word `false` fail.
+        self.ran = []
 
     def get(self, kind, name):
         return copy.deepcopy(self.objects.get((kind, name)))
@@ -41,10 +43,17 @@ class Stored(Api):
             raise Killed
 
     def apply(self, wanted, dry=False):
+        if wanted["kind"] == "Job":
+            wanted = self.get(*changes.key_of(wanted)) or self.run(wanted)
         if not dry:
             self.write()
             self.objects[changes.key_of(wanted)] = copy.deepcopy(wanted)
         return wanted
+
+    def run(self, job):
+        self.ran.append(job["spec"]["template"]["spec"]["containers"][0]["command"])
+        ending = {"type": "Failed" if "false" in self.ran[-1] else "Complete", "status": "True", "message": "it ended"}
+        return {**job, "metadata": {**job["metadata"], "uid": "1"}, "status": {"conditions": [ending]}}
 
     def delete(self, kind, name):
         self.write()

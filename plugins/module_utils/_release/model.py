@@ -20,6 +20,15 @@ DRIFTED = "drifted"
 RELOAD = "reload"
 CURRENT = "current"
 
+# What it means if a command of an application's release fails.
+EFFECTS = {
+    "before_deploy": "No member of {tier} was changed.",
+    "smoke_test": "The new release of {tier} starts, but does not work.",
+    "after_deploy": "All members of {tier} keep the new release, and the next run repeats the command.",
+    "before_rollback": "The older release of {tier} does not fit the data, so nothing was rolled back.",
+    "after_restore": "The data are restored. Run the command again by `corrente run {tier}`.",
+}
+
 LABEL_TIER = "novacorrente.tier"
 LABEL_RELEASE = "novacorrente.release"
 LABEL_APP = "novacorrente.app"

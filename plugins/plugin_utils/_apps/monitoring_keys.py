@@ -84,6 +84,6 @@ def collector_of(app: Values) -> Values | None:
 
 
 def faults(app: Values) -> t.Iterator[Fault]:
-    if app["metrics_port"] and any(app[key] for key in ("port", "ports", "schedule", "once", "kubernetes")):
-        accepted = "no port, ports, schedule, once or kubernetes. A web application has the key metrics"
-        yield "metrics_port", app["metrics_port"], "is for workers on hosts", accepted
+    if app["metrics_port"] and any(app[key] for key in ("port", "ports", "schedule", "once")):
+        accepted = "no port, ports, schedule or once. A web application has the key metrics"
+        yield "metrics_port", app["metrics_port"], "is for workers", accepted

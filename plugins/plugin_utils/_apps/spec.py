@@ -37,7 +37,7 @@ NAME = re.compile(r"(?=.{1,32}$)[a-z][a-z0-9]*([-_][a-z0-9]+)*")
 FIRST_PORT, PORT_PAIRS = 15000, 5500
 VARIABLE = v.matching(r"[A-Za-z_][A-Za-z0-9_]*", "a name of letters, digits and underscores")
 USER_NAME = v.matching(r"[A-Za-z0-9_][\w.@-]{0,63}", "a user name of letters, digits and ._@-")
-# Each runs in a container of its own at one step of a rollout, on hosts only.
+# Each runs in a container of its own at one step of a rollout.
 STEP_COMMANDS = ("smoke_test", "after_deploy", "before_rollback", "after_restore")
 COMMANDS = ("command", "entrypoint", "before_deploy", "health_command", *STEP_COMMANDS)
 DAY = 86400
@@ -238,8 +238,8 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
         yield AppProblem(name, for_web[0], None, "needs a port", f"{', '.join(for_web)} together with port, on which the application listens")
     if app["schedule"] and (app["port"] or app["replicas"] > 1):
         yield AppProblem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
-    if app["health_command"] and (app["port"] or app["ports"] or app["schedule"] or app["kubernetes"]):
-        yield AppProblem(name, "health_command", None, "is for workers on hosts", "no port, schedule or kubernetes")
+    if app["health_command"] and (app["port"] or app["ports"] or app["schedule"]):
+        yield AppProblem(name, "health_command", None, "is for workers", "no port or schedule")
     if app["drain_first"] and (app["port"] or app["ports"] or app["schedule"] or app["kubernetes"] or app["once"]):
         yield AppProblem(name, "drain_first", None, "is for workers on hosts", "no port, schedule, once or kubernetes")
     for variable in sorted(set(app["env"]) & set(app["secrets"])):
@@ -255,8 +255,8 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
     for key in ("before_deploy", *STEP_COMMANDS):
         if app[key] == []:
             yield AppProblem(name, key, None, "is empty", "a command")
-        elif key in STEP_COMMANDS and key in stated and (app["kubernetes"] or app["schedule"] or app["once"]):
-            yield AppProblem(name, key, None, "is for web applications and workers on hosts", f"an entry without {key}")
+        elif key in STEP_COMMANDS and key in stated and (app["schedule"] or app["once"]):
+            yield AppProblem(name, key, None, "is for web applications and workers", f"an entry without {key}")
     if "smoke_test" in stated and app["strategy"] == "stop_first":
         yield AppProblem(name, "smoke_test", None, "needs the old release to keep running", "strategy: start_first")
     for path in [entry["path"] for entry in app["probe"] or ()]:

@@ -28,6 +28,8 @@ WORD = v.matching(r"[A-Za-z0-9_][A-Za-z0-9_.:/|-]*", "a name of letters, digits 
 FIRST_NODE_PORT, NODE_PORTS = 30000, 2768
 # Where the proxy in a pod listens.
 PROXY_PORT, PROXY_LIVE_PORT = 8443, 8405
+# What a Secret can hold. One has all files of a release.
+SECRET_BYTES = 2**20
 DEFAULTS = {"replicas": 3, "memory_mib": 2048, "cpus": 2.0}
 REQUESTS = {"request_memory_mib": ("memory_mib", 512), "request_cpus": ("cpus", 0.5)}
 
@@ -91,6 +93,7 @@ TARGET = record(
     annotations=(v.dict_of(QUALIFIED, v.text), {}),
     ready_seconds=(v.number(0, 300), 10),
     start_seconds=(v.number(1, 3600), 300),
+    health=(v.request_path, ""),
     secret_refs=(v.dict_of(v.matching(r"[A-Za-z_]\w*", "the name of a variable"), record(name=(OBJECT, REQUIRED), key=(WORD, REQUIRED))), {}),
 )
 
@@ -123,6 +126,12 @@ def completed(app: Values, stated: t.Container[str]) -> Values:
     return {**found, "kubernetes": own}
 
 
+def size_of_files(app: Values) -> int:
+    texts = [*app["secret_files"].values(), *(file["content"] for file in app["files"].values())]
+    copied = sum(len(file.get("data", b"")) for file in app["files"].values())
+    return copied + sum(len(text.encode("utf-8", "surrogateescape")) for text in texts)
+
+
 def faults(app: Values, stated: t.Container[str]) -> t.Iterator[Fault]:
     """What an application asks for that a cluster with the Pod Security level `restricted` cannot give."""
     own = app["kubernetes"]
@@ -141,6 +150,11 @@ def faults(app: Values, stated: t.Container[str]) -> t.Iterator[Fault]:
         yield "capabilities", app["capabilities"], "has more than the cluster allows", "NET_BIND_SERVICE only"
     if app["port"] in (PROXY_PORT, PROXY_LIVE_PORT):
         yield "port", app["port"], "is a port of the proxy in the same pod", f"a port other than {PROXY_PORT} and {PROXY_LIVE_PORT}"
+    if own["health"] and not app["port"]:
+        yield "kubernetes.health", own["health"], "needs a port", "health_command for a worker"
+    if (size := size_of_files(app)) > SECRET_BYTES:
+        problem = f"has {size // 1024} KiB with secret_files, which does not fit into a Secret"
+        yield "files", None, problem, f"less than {SECRET_BYTES // 1024} KiB. Put larger files into the image or into S3"
     for key, (limit, _default) in REQUESTS.items():
         if own[key] > app[limit]:
             yield f"kubernetes.{key}", own[key], f"is above the limit {limit}", f"at most {app[limit]}"

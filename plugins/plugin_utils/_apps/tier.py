@@ -114,7 +114,7 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, provider
         "gate": {"scope": "member", "findings": [{"code": f"KUBERNETES_{code}", "fixed": True} for code in FIXED]},
         "healing": {"enabled": False},
     }
-    hooks = ("main", "gate", "switch", "retire", *["migrate"] * app["migrates"], "restored")
+    hooks = ("main", "gate", "switch", "retire", *["migrate"] * app["migrates"], "restored", *app["step_commands"])
     role, folder = f"{ROLE.rpartition('.')[0]}.{KUBERNETES_ROLE}", os.path.join(os.path.dirname(path), KUBERNETES_ROLE)
     return Source(app["name"], role, folder, descriptor, hooks, prefix_of(app["name"]), acting_host(groups, others))
 

@@ -14,6 +14,7 @@ import base64
 import dataclasses
 import hashlib
 import json
+import math
 import posixpath
 import typing as t
 
@@ -109,15 +110,29 @@ class Builder:
         host = app["host_name"] or self.member.domain
         headers = [{"name": "Host", "value": host}, {"name": "X-Forwarded-Proto", "value": "https"}]
         check = {"httpGet": {"path": app["health"], "port": "http", "httpHeaders": headers}} if app["health"] else {"tcpSocket": {"port": "http"}}
-        check = {**check, "timeoutSeconds": min(app["timeout_seconds"], 10)}
+        check = first = {**check, "timeoutSeconds": min(app["timeout_seconds"], 10)}
+        if path := self.own["health"]:
+            request = {"path": path, "port": "http", "httpHeaders": headers}
+            check = {"httpGet": request, "timeoutSeconds": first["timeoutSeconds"]}
         return {
             "ports": [{"name": "http", "containerPort": app["port"]}],
-            "startupProbe": {**check, "periodSeconds": 1, "failureThreshold": self.own["start_seconds"]},
+            "startupProbe": {**first, "periodSeconds": 1, "failureThreshold": self.own["start_seconds"]},
             "readinessProbe": {**check, "periodSeconds": 5, "failureThreshold": 2},
             # Slower than readiness: a restart does not help a pod that is only overloaded.
             "livenessProbe": {**check, "periodSeconds": 10, "failureThreshold": 6},
             # Nodes learn a little later that a pod is stopping, and many applications exit at once on SIGTERM.
             "lifecycle": {"preStop": {"sleep": {"seconds": app["drain_seconds"]}}},
+        }
+
+    def worker_probes(self) -> Object:
+        """As on a host, the command runs twice a minute, and the third failure leads to a restart."""
+        if not self.app["health_command"]:
+            return {}
+        check = {"exec": {"command": compose.literal(self.app["health_command"])}, "timeoutSeconds": 10}
+        tries = math.ceil(self.own["start_seconds"] / 2)
+        return {
+            "startupProbe": {**check, "periodSeconds": 2, "failureThreshold": tries},
+            "livenessProbe": {**check, "periodSeconds": 30, "failureThreshold": 3},
         }
 
     def container(self, config: str, command: list[str] | None, scratch: t.Sequence[str]) -> Object:
@@ -196,9 +211,10 @@ class Builder:
             volumes.append({"name": "mounted", "secret": {"secretName": config, "items": items}})
         size = f"{compose.scratch_mib(app)}Mi"
         spread = {"maxSkew": 1, "whenUnsatisfiable": "ScheduleAnyway", "labelSelector": {"matchLabels": self.selector}, "matchLabelKeys": ["pod-template-hash"]}
+        probes = self.probes() if serves else self.worker_probes() if part == MEMBER else {}
         spec = {
             "initContainers": sidecars,
-            "containers": [{**self.container(config, command, scratch), **(self.probes() if serves else {})}],
+            "containers": [{**self.container(config, command, scratch), **probes}],
             "volumes": volumes + [{"name": f"scratch-{number}", "emptyDir": {"medium": "Memory", "sizeLimit": size}} for number in range(len(scratch))],
             "hostAliases": [{"ip": "127.0.0.1", "hostnames": self.member.aliases}] if self.member.proxied else [],
             "imagePullSecrets": [{"name": f"{self.name}-pull"}],
@@ -214,10 +230,17 @@ class Builder:
                 {**spread, "topologyKey": key} for key in ("topology.kubernetes.io/zone", "kubernetes.io/hostname") if part == MEMBER
             ],
         }
-        port, path = (target.PROXY_LIVE_PORT, "/metrics") if inbound else (app["port"], app["metrics"])
-        scraped = {"prometheus.io/scrape": "true", "prometheus.io/port": str(port), "prometheus.io/path": path}
-        metadata = {"labels": labels_of(self.cluster, self.name, part), **({"annotations": scraped} if serves and app["metrics"] else {})}
+        metadata: Object = {"labels": labels_of(self.cluster, self.name, part)}
+        if part == MEMBER and (app["metrics"] or app["metrics_port"]):
+            metadata["annotations"] = self.scraping()
         return {"metadata": metadata, "spec": {key: value for key, value in spec.items() if value != []}}
+
+    def scraping(self) -> Object:
+        """The annotations by which a Prometheus in the cluster finds the metrics."""
+        port, path = self.app["metrics_port"] or target.PROXY_LIVE_PORT, "/metrics"
+        if self.app["metrics"] and not self.inbound:
+            port, path = self.app["port"], self.app["metrics"]
+        return {"prometheus.io/scrape": "true", "prometheus.io/port": str(port), "prometheus.io/path": path}
 
     def job(self, command: list[str] | None, seconds: int) -> Object:
         return {"backoffLimit": 0, "activeDeadlineSeconds": seconds, "template": self.pod(JOB, command)}
@@ -249,7 +272,7 @@ class Builder:
 
     def network_policy(self) -> Object:
         """Sources are not named: which address a node gives to forwarded traffic depends on the network plugin."""
-        ports = [self.app["port"]] if self.app["port"] else []
+        ports = [port for port in (self.app["port"], self.app["metrics_port"]) if port]
         if self.inbound:
             ports = [target.PROXY_PORT, target.PROXY_LIVE_PORT] if self.app["metrics"] else [target.PROXY_PORT]
         ingress = {"ingress": [{"ports": [{"protocol": "TCP", "port": port} for port in ports]}]} if ports else {}
@@ -271,8 +294,9 @@ class Builder:
 
     def release(self) -> Object:
         """All that is needed to deploy it again without the inventory."""
-        command = self.app["before_deploy"]
-        return {"objects": self.objects(), "before_deploy": self.job(command, self.app["before_deploy_seconds"]) if command else None}
+        command, seconds = self.app["before_deploy"], self.app["before_deploy_seconds"]
+        found = {"objects": self.objects(), "before_deploy": self.job(command, seconds) if command else None}
+        return {**found, **{key: self.job(self.app[key], seconds) for key in self.app["step_commands"]}}
 
 
 def confined(uid: int, gid: int, app: t.Mapping[str, t.Any]) -> Object:

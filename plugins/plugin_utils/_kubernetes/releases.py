@@ -14,6 +14,7 @@ import dataclasses
 import functools
 import gzip
 import json
+import shlex
 import time
 import typing as t
 
@@ -29,7 +30,16 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.
     ClusterError,
     Object,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, add_known_good
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
+    CHANGED,
+    CURRENT,
+    DRIFTED,
+    EFFECTS,
+    NEW,
+    RELOAD,
+    add_known_good,
+)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.compose import literal
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, changes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.changes import CERTIFICATES, RESTARTED, Change, content, key_of, part_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import RELEASED, Cluster, make, owned_by, shared_objects
@@ -303,7 +313,41 @@ class Member:
         if self.state["before_deploy"] == wanted.id:
             return {"changed": False}
         self.prepare(wanted)
-        name, spec = f"{self.name}-before-{wanted.id}", wanted.release["before_deploy"]
+        if cause := self.run_job(f"{self.name}-before-{wanted.id}", wanted.release["before_deploy"]):
+            raise ClusterError(REFUSED, f"before_deploy failed, and no pod was changed: {cause}")
+        self.save(before_deploy=wanted.id)
+        return {"changed": True}
+
+    def step_command(self, key: str, release: str) -> Result:
+        """Runs the command of a release that the cluster has, if that has it. after_deploy runs once for each."""
+        spec = (self.recorded(release, self.objects()) or {}).get(key)
+        if not spec or (key == "after_deploy" and self.state.get(key) == release):
+            return {"changed": False}
+        if cause := self.run_again(key.replace("_", "-"), spec):
+            raise ClusterError(REFUSED, f"{key} failed. {EFFECTS[key].format(tier=self.app)}\nThe cause: {cause}")
+        if key == "after_deploy":
+            self.save(after_deploy=release)
+        return {"changed": True}
+
+    def command(self, argv: list[str]) -> Result:
+        """Runs a program in the Job that the current release has for before_deploy."""
+        spec = (self.recorded(self.state["current"], self.objects()) or {}).get("before_deploy")
+        if not spec or self.state["switching"]:
+            raise ClusterError(REFUSED, f"{self.app} needs a finished deployment of a release with before_deploy")
+        spec["template"]["spec"]["containers"][0]["command"] = literal(argv)
+        if cause := self.run_again("command", spec):
+            raise ClusterError(REFUSED, f"{shlex.join(argv)} failed: {cause}")
+        return {"changed": True}
+
+    def run_again(self, purpose: str, spec: Object) -> str:
+        """The same as run_job, but an earlier success does not count."""
+        name = f"{self.name}-{purpose}-{digest(spec)[:8]}"
+        if gate.condition(self.api.get("Job", name) or {}, "Complete"):
+            self.api.delete("Job", name)
+        return self.run_job(name, spec)
+
+    def run_job(self, name: str, spec: Object) -> str:
+        """Returns why it has failed, if it has."""
         if gate.condition(self.api.get("Job", name) or {}, "Failed"):
             self.api.delete("Job", name)
         job = self.api.apply(make("Job", name, labels_of(self.cluster, self.app, JOB), spec={**spec, "ttlSecondsAfterFinished": 3600}))
@@ -312,11 +356,10 @@ class Member:
         while not gate.condition(job, "Complete"):
             if cause := self.job_failure(job) or ("it did not end in time" if time.monotonic() > deadline else ""):
                 self.api.delete("Job", name)
-                raise ClusterError(REFUSED, f"before_deploy failed, and no pod was changed: {cause}")
+                return cause
             time.sleep(1)
             job = self.api.request("GET", self.api.path("Job", name))
-        self.save(before_deploy=wanted.id)
-        return {"changed": True}
+        return ""
 
     def job_failure(self, job: Object) -> str:
         pods = self.api.find("Pod", {"batch.kubernetes.io/controller-uid": job["metadata"]["uid"]})
@@ -349,7 +392,7 @@ class Member:
         if not self.state["current"]:
             return {"changed": False}
         # The restored data may lack a migration.
-        self.save(before_deploy="")
+        self.save(before_deploy="", after_deploy="")
         found = [*self.objects().values(), *self.api.find("Job", self.labels)]
         running = [item for item in found if item["kind"] in ("Deployment", "CronJob", "Job", *gate.AUTOSCALERS)]
         self.end_pods(running)

@@ -118,7 +118,7 @@ def member_steps(entry: Entry, staged: Staged, way: str, together: bool = False,
     # Start first. The canary is watched with its full load, while the old release can still take over.
     smoke_test = hook(steps.SmokeTest, entry, "gate after", **after) if way == FORWARD else []
     if way == FORWARD and "smoke_test" in entry["hooks"]:
-        smoke_test = [step(steps.SmokeTest, entry, "gate after")]
+        smoke_test = [step(steps.SmokeTest, entry, "gate after", hook="smoke_test" if entry["remote"] else "")]
     return [lock, *starting, *gate, *smoke_test, *drain, *watch, retire(entry), *undrain]
 
 

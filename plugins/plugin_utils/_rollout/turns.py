@@ -154,7 +154,8 @@ def migration(run: Run, entry: Entry, phase: str, **fields: t.Any) -> list[Step]
         return hook(steps.Migrate, entry, migrate=phase, **fields)
     if phase == "expand":
         return [] if run.back_to else hook(steps.Migrate, entry, migrate=phase, **fields)
-    step = release.step(steps.Migrate, entry, migrate=phase, **fields)
+    file = steps.Migrate.name if entry["remote"] else ""
+    step = release.step(steps.Migrate, entry, migrate=phase, hook=file, **fields)
     # A rollback with data brings back the data that its release fits.
     is_due = bool(run.back_to) and not run.record.scope if phase == "plan" else not run.back_to
     return [step] if is_due and step.key in entry["hooks"] else []

@@ -1,4 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Run before_deploy as a Job
-  novacorrente.platform.kubernetes_release: {state: before_deploy, tier: "{{ tier }}"}
+- name: Run the command of the phase as a Job
+  novacorrente.platform.kubernetes_release:
+    state: "{{ {'plan': 'before_rollback', 'expand': 'before_deploy', 'migrate': 'after_deploy'}[migrate_phase] }}"
+    tier: "{{ tier }}"
+    release: "{{ platform_release.release }}"

@@ -10,6 +10,13 @@
   module_defaults:
     novacorrente.platform.kubernetes_gate: {phase: final}
   block:
+    - name: Run after_restore as a Job
+      novacorrente.platform.kubernetes_release:
+        state: after_restore
+        tier: "{{ tier }}"
+        release: "{{ __app_kubernetes_reported.current }}"
+  # The maintenance page ends even if the command fails.
+  always:
     - name: Apply its release again
       novacorrente.platform.kubernetes_release:
         state: active

@@ -60,8 +60,8 @@ def test_keys_are_read(keys, read):
     ("keys", "key", "said"),
     [
         ({"image": None}, "image", "is missing"),
-        ({"health_command": "ok", "port": 80}, "health_command", "for workers on hosts"),
-        ({"health_command": "ok", "schedule": "@daily"}, "health_command", "for workers on hosts"),
+        ({"health_command": "ok", "port": 80}, "health_command", "for workers"),
+        ({"health_command": "ok", "schedule": "@daily"}, "health_command", "for workers"),
         ({"prot": 80}, "prot", "did you mean port?"),
         ({"port": 70000}, "port", "from 1 to 65535"),
         ({"port": True}, "port", "not a number"),

@@ -175,3 +175,55 @@ def test_the_data_of_a_deployed_application_are_recorded_once(api):
     roll_out(api, wanted())
     assert [member(api).note(record), member(api).note(record)] == [True, False]
     assert deployed(api, CLUSTER)["my_shop"]["record"] == record
+
+
+def container_of(release):
+    return of_kind(release, "Deployment")["spec"]["template"]["spec"]["containers"][0]
+
+
+def test_a_pod_that_has_started_can_be_asked_another_path():
+    container = container_of(wanted(health="/ready", kubernetes={"cluster": "prod", "health": "/health"}))
+    paths = [container[f"{kind}Probe"]["httpGet"]["path"] for kind in ("startup", "readiness", "liveness")]
+    assert paths == ["/ready", "/health", "/health"]
+
+
+def test_a_worker_is_checked_by_its_command_and_its_jobs_are_not():
+    release = wanted(port=None, health=None, health_command=["check", "$(A)"], before_deploy="up", metrics_port=9102)
+    commands = [container_of(release)[f"{kind}Probe"]["exec"]["command"] for kind in ("startup", "liveness")]
+    assert commands == [["check", "$$(A)"]] * 2
+    notes = of_kind(release, "Deployment")["spec"]["template"]["metadata"]["annotations"]
+    assert notes["prometheus.io/port"] == "9102"
+    assert of_kind(release, "NetworkPolicy")["spec"]["ingress"] == [{"ports": [{"protocol": "TCP", "port": 9102}]}]
+    job = json.dumps(release.release["before_deploy"])
+    assert "Probe" not in job and "prometheus" not in job
+
+
+@pytest.mark.parametrize(
+    ("key", "runs"),
+    [("after_deploy", 1), ("smoke_test", 2), ("before_rollback", 2), ("after_restore", 2)],
+)
+def test_a_step_runs_the_command_of_the_release_that_it_names(api, key, runs):
+    without, old = wanted("0"), wanted("1", **{key: "old"})
+    for number, release in enumerate([without, old, wanted("2", **{key: "new"})]):
+        roll_out(api, release, f"set{number}")
+    for release in (without, old, old):
+        member(api).step_command(key, release.id)
+    assert api.ran == [["serve", "old"]] * runs
+
+
+def test_a_failed_command_says_what_follows_and_runs_again(api):
+    release = wanted(after_deploy="false")
+    roll_out(api, release)
+    for _ in range(2):
+        with pytest.raises(ClusterError, match=r"after_deploy failed\. All members of my_shop keep the new release"):
+            member(api).step_command("after_deploy", release.id)
+    assert api.ran == [["serve", "false"]] * 2
+
+
+def test_another_program_runs_in_the_job_of_before_deploy(api):
+    roll_out(api, wanted())
+    with pytest.raises(ClusterError, match="a release with before_deploy"):
+        member(api).command(["seed"])
+    roll_out(api, wanted(before_deploy="up"), "set2")
+    member(api).command(["seed", "$(A)"])
+    assert api.ran == [["seed", "$$(A)"]]

@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import types
+
 import pytest
 from applications import BASE, DOMAIN, GROUPS
 
@@ -11,7 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall, monitoring, routing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import release
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import release, turns
 
 NODES = ["192.0.2.1", "192.0.2.2"]
 WEB = {"port": 8000, "routes": ["/"], "uses": {"redis": {}}}
@@ -56,6 +58,9 @@ def test_defaults():
         ({"kubernetes": {"cluster": "prod", "autoscale": {"max": 2, "queue": {"per_replica": 1}}}}, "kubernetes.autoscale.queue"),
         ({"kubernetes": {"cluster": "prod", "autoscale": {"max": 2, "queue": {"name": "jobs"}}}}, "kubernetes.autoscale.queue.name"),
         ({"volumes": {"data": "/data"}}, "volumes"),
+        ({"kubernetes": {"cluster": "prod", "health": "/health"}}, "kubernetes.health"),
+        ({"files": {"/a": "a" * 2**19}, "secret_files": {"b": "é" * 2**18 + "b"}}, "files"),
+        ({"drain_first": True}, "drain_first"),
         ({"user": "root"}, "user"),
         ({"capabilities": ["NET_RAW"]}, "capabilities"),
         ({"port": 8443}, "port"),
@@ -127,3 +132,26 @@ def test_its_steps_are_hooks_of_its_role():
     entry, staged = survey(WEB)[0]["shop"], {"state": "changed", "starts_first": True}
     assert [step.hook for step in release.member_steps(entry, staged, release.FORWARD)] == ["", "switch", "gate", "retire"]
     assert [getattr(step, "state", "") for step in release.member_steps(entry, staged, release.REVERT)] == ["", "reverted", ""]
+
+
+def test_a_smoke_test_follows_the_gate():
+    entry, staged = survey({"smoke_test": "check"})[0]["shop"], {"state": "changed", "starts_first": True}
+    hooks = [step.hook for step in release.member_steps(entry, staged, release.FORWARD)]
+    assert hooks == ["", "switch", "gate", "smoke_test", "retire"]
+
+
+@pytest.mark.parametrize(
+    ("back_to", "phase", "keys"),
+    [
+        ("", "expand", ["before_deploy"]),
+        ("", "migrate", ["after_deploy"]),
+        ("", "plan", []),
+        ("set1", "expand", []),
+        ("set1", "migrate", []),
+        ("set1", "plan", ["before_rollback"]),
+    ],
+)
+def test_a_migration_is_a_hook_of_its_role(back_to, phase, keys):
+    entry = survey(dict.fromkeys(["before_deploy", "after_deploy", "before_rollback"], "migrate"))[0]["shop"]
+    run = types.SimpleNamespace(back_to=back_to, record=types.SimpleNamespace(scope=[]))
+    assert [(step.key, step.hook) for step in turns.migration(run, entry, phase)] == [(key, "migrate") for key in keys]
