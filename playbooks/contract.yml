@@ -68,7 +68,9 @@
 
         - name: Demand that the API runs on each of its hosts
           ansible.builtin.assert:
-            that: "'api' not in group_names or contract_containers.results[0].stdout_lines | length > 0"
+            that: >-
+              'api' not in group_names or contract_containers.results[0].stdout_lines | length > 0
+              or lookup('novacorrente.platform.catalog').api.remote | default(none) is not none
             fail_msg: The API does not run, so it cannot be asked which release it would come back with.
             quiet: true
 
@@ -109,6 +111,8 @@
         contract_asked: "{{ groups['api'] + groups['neo4j'] | default([]) }}"
         contract_told: "{{ hostvars | dict2items | selectattr('value.contract_schemas', 'defined') | map(attribute='key') }}"
         contract_silent: "{{ contract_asked | unique | reject('in', contract_told) }}"
+        contract_running: "{{ contract_asked | map('extract', hostvars, 'contract_schemas') | flatten }}"
+        contract_in_cluster: "{{ lookup('novacorrente.platform.catalog').api.remote | default(none) is not none }}"
         contract_answer: "{{ (contract_done.stdout | from_json).msg if contract_done.stdout.startswith('{') else contract_done.stderr }}"
       block:
         - name: Demand that all members have told their release
@@ -117,13 +121,32 @@
             fail_msg: "Nothing was changed. It is not known which release runs on {{ contract_silent | join(', ') }}."
             quiet: true
 
+        - name: Take it away by a Job of the release that all pods run
+          when: contract_in_cluster
+          module_defaults:
+            novacorrente.platform.kubernetes_gate: {phase: final}
+          vars:
+            tier: api
+            contract_script: >-
+              exec python3 -m app.migrations contract --running {{ contract_running | join(' ') }}
+              "$(python3 -c 'import app.migrations; print(app.migrations.SCHEMA)')"
+          block:
+            - name: Wait until no pod has an older release
+              ansible.builtin.include_role:
+                {name: novacorrente.platform.app_kubernetes, tasks_from: gate.yml, rolespec_validate: false}
+
+            - name: Run the Job
+              novacorrente.platform.kubernetes_release:
+                {state: command, tier: api, argv: [sh, -c, "{{ contract_script }}"]}
+
         - name: Take away what only older releases need
+          when: not contract_in_cluster
           ansible.builtin.command:
             argv: >-
               {{ ['docker', 'exec', contract_containers.results[0].stdout_lines[0]]
                  + ['/.platform/busybox', 'sh', '/.platform/launch.sh']
                  + ['python3', '-m', 'app.migrations', 'contract', '--running']
-                 + contract_asked | map('extract', hostvars, 'contract_schemas') | flatten }}
+                 + contract_running }}
           register: contract_done
           changed_when: contract_done.rc == 0 and (contract_done.stdout | from_json).ran | length > 0
           failed_when: false

@@ -92,6 +92,8 @@
   hosts: api
   gather_facts: false
   become: true
+  vars:
+    run_in_cluster: "{{ lookup('novacorrente.platform.catalog').api.remote | default(none) is not none }}"
   tasks:
     # Once for the platform. What is there already stays as it is.
     - name: Write an insight of each table and month, and link them
@@ -102,4 +104,9 @@
       register: run_seed
       changed_when: true
       run_once: true
-      when: groups['mongodb'] | default([]) | length > 0
+      when: groups['mongodb'] | default([]) | length > 0 and not run_in_cluster
+
+    - name: Write them by a Job in the cluster
+      novacorrente.platform.kubernetes_release: {state: command, tier: api, argv: [python3, -m, app.seed]}
+      run_once: true
+      when: groups['mongodb'] | default([]) | length > 0 and run_in_cluster

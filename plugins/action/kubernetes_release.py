@@ -47,7 +47,7 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
-        _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS, required_if=[("state", "command", ["argv"])])
+        _unused, args = self.validate_argument_spec(ARGUMENTS, required_if=[("state", "command", ["argv"])])
         self._applications = Applications(task_vars or {}, self._templar)
         clusters = plain(clusters_of(self._applications.inventory)[0])
         name = args["cluster"] or self._cluster_of(args["tier"])

@@ -1,17 +1,19 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""inventories/prod passes validation with thirteen hosts, once its placeholders are filled. No host is asked."""
+"""inventories/prod passes validation with thirteen hosts, and with a cluster. No host is asked."""
 
 import json
 
-from owner_system import IMAGES, SECRETS, copy_with_answers
+import pytest
+from owner_system import IMAGES, SECRETS, copy_with_answers, kubernetes_file
 from plays import run_playbook, write_files
 
 from inventories import found
 
 
-def test_there_is_no_error(tmp_path):
-    path = copy_with_answers(tmp_path, "prod", "thirteen-hosts.yml")
-    write_files(path, {"group_vars/all/made.yml": {"platform_images": IMAGES}})
+@pytest.mark.parametrize(("hosts", "files"), [("thirteen-hosts.yml", {}), ("", kubernetes_file())])
+def test_there_is_no_error(tmp_path, hosts, files):
+    path = copy_with_answers(tmp_path, "prod", hosts)
+    write_files(path, {"group_vars/all/made.yml": {"platform_images": IMAGES}, **files})
     given = json.dumps({"validate_online": False, **SECRETS})
     write_files(tmp_path, {"hosts.json": {}})
     code, shown = run_playbook(tmp_path, "playbooks/validate.yml", "-i", path, "-e", given)

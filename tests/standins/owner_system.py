@@ -23,15 +23,17 @@ from plays import REPOSITORY, write_files
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SURROUNDINGS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of, clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import role_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.objects import Builder
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_views import Resolver
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles
 
 PRESETS = ("api", "frontend", "worker", "scheduler", "applier")
 DOMAIN = "data.example.org"
+NODES, CLUSTER_NETWORK = ["192.0.2.51", "192.0.2.52"], "192.0.2.48/28"
 IMAGE_NAMES = "api pipeline frontend nginx haproxy keepalived minio redis mongodb neo4j"
 SECRET_NAMES = """
     platform_registry_password prometheus_password platform_ca_passphrase edge_vrrp_password api_secret_key
@@ -64,6 +66,13 @@ def answered(hosts: str) -> str:
     numbers = itertools.count(11)
     hosts = hosts.replace("platform_domain: change-me", f"platform_domain: {DOMAIN}")
     return re.sub(r"(?<=: )change-me", lambda _found: f"192.0.2.{next(numbers)}", hosts)
+
+
+def kubernetes_file(context: str = "prod") -> dict[str, str]:
+    """The copy of inventories/kubernetes.yml with an owner's answers, by its path in an inventory."""
+    text = (REPOSITORY / "inventories/kubernetes.yml").read_text().replace("context: change-me", f"context: {context}")
+    text = text.replace("addresses: [change-me]", f"addresses: [{', '.join(NODES)}]")
+    return {"group_vars/all/kubernetes.yml": text.replace("networks: [change-me]", f"networks: [{CLUSTER_NETWORK}]")}
 
 
 def copy_with_answers(folder: pathlib.Path, name: str = "prod", hosts: str = "") -> pathlib.Path:
@@ -120,6 +129,11 @@ class System:
         applications = Applications(*self.on(host or min(self.catalog()[name]["hosts"]), "app", tier=name))
         with unittest.mock.patch.object(image, "resolve", described):
             return applications.member(name)
+
+    def in_cluster(self, name: str) -> dict[str, t.Any]:
+        """The release of an application on Kubernetes, without the files of its proxy."""
+        member, clusters = self.member(name), clusters_of(Inventory(*self.on(self.groups["all"][0])))[0]
+        return Builder(member, clusters[member.host], {}, "Etc/UTC").release()
 
     def files(self, name: str) -> dict[str, str]:
         return compose.files_of(self.member(name))

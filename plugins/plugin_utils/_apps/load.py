@@ -138,14 +138,19 @@ class Inventory:
         if name not in self.presets:
             return self.entry_with(name, applications, keys)
         hosts, here = self.presets[name].hosts or (), self.variables.get("inventory_hostname")
-        if keys is not SHAPING:
-            return self.of_preset(name, here if here in hosts else min(hosts)).entry_with(name, applications, keys)
         # Each read of the catalog needs the shape, so it is kept with Ansible's inventory.
         kept = getattr(manager_of(self.variables), "__dict__", {}).setdefault("_platform_shapes", {})
-        place = (name, min(hosts), *applications)
+        place, entry = (name, min(hosts), *applications), applications[name]
         if place not in kept:
-            kept[place] = self.of_preset(name, min(hosts)).entry_with(name, applications, keys)
-        return kept[place]
+            first = self.of_preset(name, min(hosts))
+            applications[name] = presets.placed(entry, bool(first.resolved(entry.get("kubernetes"))))
+            kept[place] = first.entry_with(name, applications, SHAPING)
+        if keys is SHAPING:
+            return kept[place]
+        is_in_cluster = "kubernetes" in kept[place]
+        applications[name] = presets.placed(entry, is_in_cluster)
+        host = here if here in hosts and not is_in_cluster else min(hosts)
+        return self.of_preset(name, host).entry_with(name, applications, keys)
 
     def entry_with(self, name: str, applications: t.Mapping[str, t.Any], keys: t.Container[str]) -> t.Any:
         entry = self.outer(applications[name])

@@ -20,6 +20,8 @@ Presets = t.Mapping[str, Source]
 # What a preset's descriptor says in place of the application's.
 KEPT = ("title", "example", "part_of", "members", "validation")
 MEASURED = "measured"
+# The keys of an entry that say where it runs.
+ON_HOSTS, IN_CLUSTER = ("hosts", "drain_first"), ("kubernetes",)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -69,9 +71,19 @@ def measured(presets: Presets, names: t.Container[str]) -> dict[str, Source]:
     return {name: dataclasses.replace(each, hooks=(MEASURED,) * (name in names)) for name, each in presets.items()}
 
 
+def placed(entry: t.Mapping[str, t.Any], is_in_cluster: bool) -> dict[str, t.Any]:
+    """A preset's entry has the keys for both places, and an application may have only those of one."""
+    others = ON_HOSTS if is_in_cluster else IN_CLUSTER
+    return {key: value for key, value in entry.items() if key not in others}
+
+
 def as_tier(application: Source, preset: Source) -> Source:
     """The tier of a preset's entry."""
     descriptor = {**application.descriptor, **{key: preset.descriptor[key] for key in KEPT if key in preset.descriptor}}
     descriptor["images"] = [*preset.descriptor["images"], *application.descriptor["images"]]
+    if "remote" in descriptor:
+        # All its pods are one member.
+        descriptor.pop("members", None)
+        return dataclasses.replace(application, descriptor=descriptor)
     hooks = tuple(hook for hook in application.hooks if hook != "canary" or MEASURED not in preset.hooks)
     return dataclasses.replace(application, descriptor=descriptor, hooks=hooks, hosts=preset.hosts)

@@ -154,7 +154,7 @@ def faults(app: Values, stated: t.Container[str]) -> t.Iterator[Fault]:
         yield "kubernetes.health", own["health"], "needs a port", "health_command for a worker"
     if (size := size_of_files(app)) > SECRET_BYTES:
         problem = f"has {size // 1024} KiB with secret_files, which does not fit into a Secret"
-        yield "files", None, problem, f"less than {SECRET_BYTES // 1024} KiB. Put larger files into the image or into S3"
+        yield "files", None, problem, f"less than {SECRET_BYTES // 1024} KiB, with larger files in the image or in S3"
     for key, (limit, _default) in REQUESTS.items():
         if own[key] > app[limit]:
             yield f"kubernetes.{key}", own[key], f"is above the limit {limit}", f"at most {app[limit]}"

@@ -67,17 +67,21 @@ def with_applications(
     by_name = {app["name"]: app for app in apps if app["name"] not in taken}
     orders = calls.orders_of(by_name)
     placed = [{**app, "order": orders[name], "called": any(name in other["uses"] for other in apps)} for name, app in by_name.items()]
+    # An unknown cluster is reported below.
+    placed = [app for app in placed if not app["kubernetes"] or app["kubernetes"]["cluster"] in clusters]
+
+    def source_in_place(app: App, providers: services.Providers) -> Source:
+        if app["kubernetes"]:
+            return remote_source(app, path, groups, others, providers, clusters[app["kubernetes"]["cluster"]])
+        return source_of(app, path, groups, providers)
+
     # What an application offers does not depend on what it uses.
     offering = [source_of(app, path, groups, {}) for app in placed if app["called"] and not app["kubernetes"]]
     providers = services.providers_of(build([*kept, *offering], groups, flags) if offering else others)
     own = []
     for app in placed:
-        if app["name"] in chosen:
-            own.append(presets.as_tier(source_of(app, path, groups, providers), chosen[app["name"]]))
-        elif not app["kubernetes"]:
-            own.append(source_of(app, path, groups, providers))
-        elif app["kubernetes"]["cluster"] in clusters:
-            own.append(remote_source(app, path, groups, others, providers, clusters[app["kubernetes"]["cluster"]]))
+        source = source_in_place(app, providers)
+        own.append(presets.as_tier(source, chosen[app["name"]]) if app["name"] in chosen else source)
     catalog = build([volume_backup.source_of(own, os.path.dirname(path), groups), *kept, *own], groups, flags)
     wrong = [problem for _app, problems in parsed for problem in problems]
     wrong += misfits(apps, groups, catalog, taken, domain, clusters, [problem.app for problem in wrong])

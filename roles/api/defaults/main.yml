@@ -4,6 +4,7 @@ api_image: "{{ platform_images.api }}"
 api_uid: 10001
 api_memory_mib: 1024
 api_cpus: 1.0
+api_kubernetes: {}
 api_log_level: info
 api_version: "{{ api_image.split('@sha256:')[1][:12] if '@sha256:' in api_image else api_image.split(':')[-1] }}"
 api_cors_origins: ["https://{{ platform_domain }}"]

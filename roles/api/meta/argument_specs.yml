@@ -26,6 +26,13 @@ argument_specs:
         type: float
         default: 1.0
         description: Limit in CPUs.
+      api_kubernetes:
+        type: dict
+        default: {}
+        version_added: 0.5.0
+        description:
+          - The key C(kubernetes) of its entry. The API then runs in that cluster, and not on the group's hosts.
+          - Pods get the variables of the group's first host by name. C(inventories/kubernetes.yml) is an example.
       api_log_level:
         type: str
         default: info

@@ -3,6 +3,7 @@
 __api_entry:
   image: "{{ api_image }}"
   hosts: api
+  kubernetes: "{{ api_kubernetes }}"
   user: "{{ api_uid }}:{{ api_uid }}"
   memory_mib: "{{ api_memory_mib }}"
   cpus: "{{ api_cpus }}"
@@ -29,7 +30,8 @@ __api_entry:
   security_headers: api
   assets: false
   # A WebSocket stays until the API stops, which tells it to reconnect.
-  drain_seconds: 3
+  # A pod gets new connections until every node has learnt that it is stopping.
+  drain_seconds: "{{ 10 if api_kubernetes else 3 }}"
   stop_seconds: "{{ api_drain_seconds | int + api_shutdown_grace_seconds | int + 10 }}"
   probe: [/health]
   probe_session: "{{ __api_session | combine(__api_session_writes if groups['mongodb'] | default([]) else {}) }}"
@@ -87,7 +89,9 @@ __api_env:
   CACHE_TTL_SECONDS: "{{ api_cache_ttl }}"
   CORS_ORIGINS: "{{ api_cors_origins | join(',') }}"
   PUBLIC_TABLES: "{{ api_public_tables | join(',') }}"
-  FORWARDED_ALLOW_IPS: "{{ (api_trusted_proxies + [platform_container_networks]) | unique | join(',') }}"
+  # Requests come from the proxy beside it.
+  FORWARDED_ALLOW_IPS: >-
+    {{ (api_trusted_proxies + ['127.0.0.1' if api_kubernetes else platform_container_networks]) | unique | join(',') }}
   DRAIN_SECONDS: "{{ api_drain_seconds }}"
   SHUTDOWN_GRACE_SECONDS: "{{ api_shutdown_grace_seconds }}"
   DUCKDB_MEMORY_LIMIT: "{{ api_query_memory_mib }}MiB"

@@ -4,6 +4,7 @@ worker_image: "{{ platform_images.pipeline }}"
 worker_uid: 10002
 worker_memory_mib: 1024
 worker_cpus: 1.0
+worker_kubernetes: {}
 worker_log_level: info
 worker_tables: []
 worker_source_files: []

@@ -25,6 +25,13 @@ argument_specs:
         type: float
         default: 1.0
         description: Limit in CPUs.
+      worker_kubernetes:
+        type: dict
+        default: {}
+        version_added: 0.5.0
+        description:
+          - The key C(kubernetes) of its entry. The workers then run in that cluster, and not on the group's hosts.
+          - Pods get the variables of the group's first host by name. C(inventories/kubernetes.yml) is an example.
       worker_log_level:
         type: str
         default: info

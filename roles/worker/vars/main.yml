@@ -3,6 +3,7 @@
 __worker_entry:
   image: "{{ worker_image }}"
   hosts: worker
+  kubernetes: "{{ worker_kubernetes }}"
   user: "{{ worker_uid }}:{{ worker_uid }}"
   memory_mib: "{{ worker_memory_mib }}"
   cpus: "{{ worker_cpus }}"

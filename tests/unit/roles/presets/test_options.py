@@ -94,6 +94,8 @@ OPTIONS = {
 }
 # test_turned_on.py has it.
 SWITCHES = {"frontend_enabled"}
+# test_in_a_cluster.py has these.
+SWITCHES |= {"api_kubernetes", "worker_kubernetes"}
 
 
 def values_of(name):
