@@ -154,7 +154,7 @@ class Applications:
         proxied = services.proxied(app, self.providers)
         ways = []
         for each in proxied:
-            ways += services.ways_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each]))
+            ways += services.ways_to(self.providers[each], self.fields(name, each, app["uses"][each]))
         settings = {**app, "services": compose.names_of(app), "proxied": ways, "owner": str(compose.UID)}
         settings["links"] = links.links_of(app, self.providers)
         settings.update(called=bool(self.catalog[name]["clients"]), private=self.is_private(name))
@@ -168,6 +168,10 @@ class Applications:
     def is_private(self, name: str) -> bool:
         """Whether only the applications that use it may send it requests."""
         return bool(self.catalog[name]["clients"]) and not self.catalog[name]["routes"]
+
+    def checks_callers(self, name: str) -> bool:
+        """No firewall protects pods, so they need their callers' token also beside the edge's certificate."""
+        return self.is_private(name) or bool(self.catalog[name]["clients"] and self.catalog[name]["remote"])
 
     def seeds(self) -> tuple[str, str]:
         """platform_app_secret, and its other value while it changes."""
@@ -240,7 +244,7 @@ class Applications:
             {service: self.fields(name, service, given) for service, given in app["uses"].items()},
             value("__app_kubernetes_proxy_image" if app["kubernetes"] else "app_proxy_image", "") if needs_proxy else "",
             int(value("platform_health_check_factor", 1)),
-            self.tokens(name) if self.is_private(name) or app["ports"] else (),
+            self.tokens(name) if self.checks_callers(name) or app["ports"] else (),
             self.data_names,
             boolean(value("platform_light_idle", False)),
         )

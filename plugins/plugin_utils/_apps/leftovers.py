@@ -56,8 +56,11 @@ def with_leftovers(catalog: t.Mapping[str, Entry], facts: Facts, remote: t.Itera
     for host, left in leftovers(catalog, facts).items():
         for name in left["members"]:
             stored = facts[host]["apps"][name]
+            # Its callers come here until their own turn.
+            clients = list(catalog[name]["clients"]) if name in catalog else []
             name += " on hosts" * bool(name in catalog and catalog[name]["remote"])
-            entry = found.get(name) or {**entry_of(Source(name, "", "", {"kind": "application", "ports": stored["ports"]}, hosts=()), {}), "clients": []}
+            source = Source(name, "", "", {"kind": "application", "ports": stored["ports"]}, hosts=())
+            entry = found.get(name) or {**entry_of(source, {}), "clients": clients}
             found[name] = {**entry, "hosts": [*entry["hosts"], host]}
             admit(name, stored["uses"])
     return found

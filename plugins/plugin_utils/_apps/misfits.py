@@ -102,6 +102,11 @@ def cluster_misfits(apps: t.Sequence[App], catalog: Catalog, clusters: Clusters)
         if app["routes"] and not cluster["gateway"] and not target.entrance(app, cluster)[0]:
             accepted = "addresses or host names of nodes, a gateway, or the address of the application's load balancer"
             yield AppProblem(cluster["name"], "addresses", None, f"is missing, and {name} has routes", accepted, "APP_CLUSTER", "platform_kubernetes")
+        elif name in catalog and catalog[name]["clients"] and not target.entrance(app, cluster)[0]:
+            problem = f"is missing, and {catalog[name]['clients'][0]} uses {name}"
+            accepted = "addresses or host names of nodes, or the address of the application's load balancer"
+            root = "platform_kubernetes"
+            yield AppProblem(cluster["name"], "addresses", None, problem, accepted, "APP_CLUSTER", root)
         if app["uses"] and not cluster["networks"]:
             accepted = "the networks from which its pods connect to the hosts"
             yield AppProblem(cluster["name"], "networks", None, f"is missing, and {name} uses services", accepted, "APP_CLUSTER", "platform_kubernetes")

@@ -128,6 +128,14 @@ def ways_through(offer: t.Mapping[str, t.Any], fields: Fields) -> list[dict[str,
     return found
 
 
+def ways_to(provider: t.Mapping[str, t.Any], fields: Fields) -> list[dict[str, t.Any]]:
+    """An application on Kubernetes is reached at its nodes. Its certificate names the host that stands for it."""
+    ways = ways_through(provider["offers"], fields)
+    if not provider["remote"]:
+        return ways
+    return [{**way, "addresses": {}, "remote": {**provider["remote"], "host": provider["hosts"][0]}} for way in ways]
+
+
 def account_of(offer: t.Mapping[str, t.Any], fields: Fields, state: str = "present") -> t.Any:
     return fill(offer["account"], {**fields, "state": state})
 
@@ -144,7 +152,9 @@ def problems(app: App, providers: Providers) -> t.Iterator[AppProblem]:
     name = app["name"]
     for service, given in app["uses"].items():
         if service not in providers:
-            accepted = f"a service whose tier has hosts in the inventory, or an application on hosts with a port: {', '.join(providers) or 'there is none'}"
+            accepted = (
+                f"a service whose tier has hosts in the inventory, or an application with a port and no Gateway: {', '.join(providers) or 'there is none'}"
+            )
             accepted += f"; or {external.ACCEPTED}"
             yield AppProblem(name, f"uses.{service}", None, f"names a service that no tier offers{v.suggestion(service, providers)}", accepted, "APP_USES")
             continue

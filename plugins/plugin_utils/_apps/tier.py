@@ -76,7 +76,7 @@ def with_applications(
         return source_of(app, path, groups, providers)
 
     # What an application offers does not depend on what it uses.
-    offering = [source_of(app, path, groups, {}) for app in placed if app["called"] and not app["kubernetes"]]
+    offering = [source_in_place(app, {}) for app in placed if app["called"]]
     providers = services.providers_of(build([*kept, *offering], groups, flags) if offering else others)
     own = []
     for app in placed:
@@ -114,6 +114,7 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, provider
             "networks": cluster["networks"],
         },
         "certificate": {} if port else None,
+        "offers": hosted["offers"] if port else None,
         "update": {"check_reload": True, "tested": app["test_release"]["required"]},
         "gate": {"scope": "member", "findings": [{"code": f"KUBERNETES_{code}", "fixed": True} for code in FIXED]},
         "healing": {"enabled": False},

@@ -99,6 +99,7 @@ class Builder:
             **{f"mounted.{name}": content for name, (_path, content) in compose.mounted_files(self.member).items()},
             **{f"password.{name}": fields["password"] for name, fields in self.member.uses.items()},
             **{f"password.{name}": each.password for name, each in self.app["external"].items() if each.password},
+            **{f"token.{number}": token for number, token in enumerate(self.member.tokens, 1)},
             **(self.proxy_files if self.member.proxy_image else {}),
         }
         # The API server takes empty data for a change, and refuses that in an immutable Secret.
@@ -168,6 +169,8 @@ class Builder:
         variables = {services.password_variable(name): {"name": config, "key": f"password.{name}"} for name in self.member.proxied}
         if inbound:
             variables["PLATFORM_ADMITS"] = {"name": f"{self.name}-tls", "key": ADMITS}
+            for number, _token in enumerate(self.member.tokens, 1):
+                variables[f"PLATFORM_TOKEN_{number}"] = {"name": config, "key": f"token.{number}"}
         live = {"httpGet": {"path": "/live", "port": target.PROXY_LIVE_PORT}, "timeoutSeconds": 5}
         mounts = {"authorities": posixpath.dirname(services.CA_FILE), "proxy": "/etc/platform", **({"certificate": "/live/tls/private"} if inbound else {})}
         serving = {

@@ -53,8 +53,8 @@ def test_the_api_has_its_stores_and_migrations_and_trusts_the_proxy_in_its_pod(r
     env = {each["name"]: each.get("value") for each in container_of(releases["api"])["env"]}
     assert env["NEO4J_URIS"].count("bolt+s://") == env["MONGODB_URI"].count(":27017") == 3
     assert "127.0.0.1" in env["FORWARDED_ALLOW_IPS"].split(",")
-    phases = {"before_deploy": "expand", "after_deploy": "migrate", "before_rollback": "plan", "after_restore": "migrate"}
-    for key, phase in phases.items():
+    phases = {"before_deploy": "expand", "after_deploy": "migrate", "before_rollback": "plan"}
+    for key, phase in {**phases, "after_restore": "migrate"}.items():
         command = releases["api"][key]["template"]["spec"]["containers"][0]["command"]
         assert command == ["python3", "-m", "app.migrations", phase]
 

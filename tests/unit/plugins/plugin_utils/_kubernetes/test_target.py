@@ -155,3 +155,21 @@ def test_a_migration_is_a_hook_of_its_role(back_to, phase, keys):
     entry = survey(dict.fromkeys(["before_deploy", "after_deploy", "before_rollback"], "migrate"))[0]["shop"]
     run = types.SimpleNamespace(back_to=back_to, record=types.SimpleNamespace(scope=[]))
     assert [(step.key, step.hook) for step in turns.migration(run, entry, phase)] == [(key, "migrate") for key in keys]
+
+
+@pytest.mark.parametrize(
+    ("cluster", "wrong"),
+    [
+        (None, set()),
+        ({"networks": ["10.0.0.0/8"]}, {"platform_kubernetes.prod.addresses"}),
+        ({"gateway": {"name": "public"}}, {"platform_apps.blog.uses.shop"}),
+    ],
+)
+def test_a_caller_needs_a_way_to_the_proxy_in_its_pods(cluster, wrong):
+    assert survey({"port": 8000}, cluster, blog={**BASE, "uses": ["shop"]})[1] == wrong
+
+
+def test_its_callers_reach_the_old_place_while_it_moves():
+    catalog = survey({"port": 8000}, blog={**BASE, "hosts": "other", "uses": ["shop"]})[0]
+    facts = {"a1": {"apps": {"shop": {"ports": [{"port": 15000, "from": ["clients"]}], "uses": []}}}}
+    assert sources(leftovers.with_leftovers(catalog, facts), "a1", 15000) == {"o1"}
