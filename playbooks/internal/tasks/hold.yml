@@ -8,11 +8,6 @@
   when: hold_command | length > 0
   changed_when: true
 
-# They call others, and nobody calls them.
-- name: Stop those that run in a cluster
-  novacorrente.platform.kubernetes_release: {state: stopped, tier: "{{ item }}"}
-  loop: "{{ lookup('novacorrente.platform.backups', 'in clusters', apps=hold_apps) }}"
-
 # Hosts wait for each other between tasks, and not between the items of one task.
 - name: Stop the applications, workers and jobs that use the data, callers first
   ansible.builtin.include_tasks: hold_stop.yml

@@ -7,3 +7,7 @@
     hold_command: "{{ lookup('novacorrente.platform.backups', 'stopping', apps=[hold_app]) }}"
   when: hold_command | length > 0
   changed_when: true
+
+- name: Stop the pods of {{ hold_app }}
+  novacorrente.platform.kubernetes_release: {state: stopped, tier: "{{ hold_app }}"}
+  when: lookup('novacorrente.platform.backups', 'in clusters', apps=[hold_app]) | length > 0

@@ -89,6 +89,15 @@ def applications(catalog: Catalog, host: str, names: t.Container[str]) -> list[s
     return [name for name in data_names_of(catalog) if name in names and host in catalog[name]["hosts"]]
 
 
+def with_stand_in(catalog: Catalog, present: t.Sequence[str]) -> Catalog:
+    """Pods keep running while the host that stands for them is off, so another one has to hold them."""
+    found = dict(catalog)
+    for name, entry in catalog.items():
+        if entry["remote"] and entry["hosts"][0] not in present:
+            found[name] = {**entry, "hosts": list(present[:1])}
+    return found
+
+
 def stop_order(catalog: Catalog, names: t.Container[str]) -> list[str]:
     """Callers come before what they use, so that they can finish their work."""
     return [name for name in reversed(data_names_of(catalog)) if name in names]

@@ -84,20 +84,14 @@ class DataWork:
 
     def hold(self, names: t.Sequence[str]) -> Flow[Causes]:
         """Gives their visitors the maintenance page, and stops them. All hosts end a step before the next begins."""
-        catalog = self.stores.catalog
+        catalog = holds.with_stand_in(self.stores.catalog, self.hosts)
         if failed := (yield from self.fence(names)):
             return failed
 
         def closing(host: str) -> list[Call]:
             return commands(holds.closing(catalog, host, self.engine.root_of(host), names))
 
-        def stopping_in_clusters(host: str) -> list[Call]:
-            remote = holds.in_clusters(catalog, host, names)
-            return [Call("kubernetes_release", {"state": "stopped", "tier": name}) for name in remote]
-
         yield from self.on_all_hosts(closing, failed)
-        # Applications in a cluster call others, and nobody calls them.
-        yield from self.on_all_hosts(stopping_in_clusters, failed)
         for name in holds.stop_order(catalog, names):
             yield from self.stop(name, failed)
         return {host: failed[host] for host in self.hosts if host in failed}
@@ -112,7 +106,14 @@ class DataWork:
         return {call.host: answer.message} if answer.failed else {}
 
     def stop(self, name: str, failed: Causes) -> Flow[None]:
-        yield from self.on_all_hosts(lambda host: commands(holds.stopping(self.stores.catalog, host, [name])), failed)
+        catalog = holds.with_stand_in(self.stores.catalog, self.hosts)
+
+        def stopping(host: str) -> list[Call]:
+            if holds.in_clusters(catalog, host, [name]):
+                return [Call("kubernetes_release", {"state": "stopped", "tier": name})]
+            return commands(holds.stopping(catalog, host, [name]))
+
+        yield from self.on_all_hosts(stopping, failed)
 
     def end_hold(self, names: t.Sequence[str]) -> Flow[None]:
         """Ends their maintenance page, and lets jobs run."""

@@ -95,7 +95,7 @@ def test_a_held_application_has_no_deployment_until_its_release_is_applied_again
     hold = {"import_tasks": str(REPOSITORY / "playbooks/internal/tasks/hold.yml"), "vars": {"hold_apps": ["my_shop"]}}
     plays = [{"hosts": "ops", "gather_facts": False, "roles": ["novacorrente.platform.platform"], "tasks": [hold]}]
     address = member().api.get("Service", "my-shop")["spec"]["clusterIP"]
-    code, shown = play(tmp_path, given, {"my_shop": SHOP}, plays, "--start-at-task=Stop those that run in a cluster")
+    code, shown = play(tmp_path, given, {"my_shop": SHOP}, plays, "--start-at-task=Stop the applications, workers*")
     assert code == 0 and not member().api.get("Deployment", "my-shop"), shown
     member().activate(member().state["current"], None, "a restore")
     assert member().api.get("Deployment", "my-shop")["spec"]["replicas"] == 3

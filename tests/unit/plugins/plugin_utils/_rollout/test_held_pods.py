@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The calls by which a restore holds applications on Kubernetes."""
+
+import types
+
+import pytest
+from applications import surveyed
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import HELD
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_work import DataWork
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.flows import Together
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+
+APPS = {
+    "shop": {"image": "r/shop:1", "kubernetes": "prod", "port": 8000, "uses": ["mongodb"]},
+    "front": {"image": "r/front:1", "hosts": "app", "uses": ["shop", "mongodb"]},
+    "pod": {"image": "r/pod:1", "kubernetes": "prod", "uses": ["mongodb"], "order": 5},
+}
+GROUPS = {"app": ["a"], "mongodb": ["d"], "ops": ["o"]}
+
+
+def calls_of(flow):
+    for asked in flow_with_answers(flow):
+        if isinstance(asked, Together):
+            yield from (call for each in asked.flows for call in calls_of(each))
+        else:
+            yield asked
+
+
+def flow_with_answers(flow):
+    answer = None
+    while True:
+        try:
+            yield flow.send(answer)
+        except StopIteration:
+            return
+        answer = {}
+
+
+@pytest.mark.parametrize(("off", "acting"), [([], "o"), (["o"], "a")])
+def test_pods_are_marked_and_stopped_after_their_callers(off, acting):
+    catalog, problems = surveyed(GROUPS, platform_apps=APPS, platform_kubernetes={"prod": {"addresses": ["192.0.2.1"]}})
+    run, present = Run(catalog, {}, Record(), off=off), [host for host in "ado" if host not in off]
+    engine = types.SimpleNamespace(run=run, everybody=present, root_of=lambda _host: "/srv")
+    calls = list(calls_of(DataWork(engine, types.SimpleNamespace(catalog=catalog), "d").hold(list(APPS))))
+    assert problems == [] and [call.host for call in calls if f"touch {HELD}/shop" in call.command] == [acting]
+    stops = [(call.arguments.get("tier", "front"), call.host) for call in calls if "touch" not in call.command]
+    assert stops == [("pod", acting), ("front", "a"), ("shop", acting)]
