@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Says what remove_apps.yml will remove from clusters, and keeps it in the fact `app_kubernetes_left`. Firewalls stay open for those pods until then.
-# Without platform_kubernetes the play has no hosts.
+# The play has no hosts unless the inventory or the hosts know a cluster.
 - name: Ask the clusters which applications they have
   hosts: "{{ 'nobody' if tier | default('') else lookup('novacorrente.platform.hosts', 'clusters') }}"
   gather_facts: false
@@ -9,7 +9,7 @@
   tasks:
     - name: List the applications that the inventory no longer has there
       novacorrente.platform.kubernetes_release: {state: leftovers, cluster: "{{ item }}"}
-      loop: "{{ platform_kubernetes | list }}"
+      loop: "{{ lookup('novacorrente.platform.rollout', 'clusters') }}"
       register: __cluster_asked
 
     - name: Refuse settings that would hide data
@@ -27,5 +27,5 @@
     - name: Say what is removed after the rollout
       ansible.builtin.debug:
         msg: "{{ item.name }}: removed from the cluster {{ item.cluster }}. The data stay."
-      loop: "{{ app_kubernetes_left }}"
+      loop: "{{ app_kubernetes_left | rejectattr('warning') }}"
       loop_control: {label: "{{ item.name }}"}

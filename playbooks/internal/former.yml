@@ -16,3 +16,7 @@
         content: "{{ lookup('novacorrente.platform.rollout', 'former')[inventory_hostname] | to_json }}"
         dest: /var/lib/platform-applications/former.json
         mode: "0644"
+
+- name: Record the clusters before they get an application
+  import_playbook: known_clusters.yml
+  vars: {clusters_ended: false}

@@ -9,7 +9,7 @@
       block:
         - name: Record which data each application has
           novacorrente.platform.kubernetes_release: {state: noted, cluster: "{{ item }}"}
-          loop: "{{ platform_kubernetes | list }}"
+          loop: "{{ platform_kubernetes | default({}) | list }}"
       rescue:
         - name: Note what went wrong
           novacorrente.platform.rollout_run: {do: rescue, what: The record of the applications in a cluster}
@@ -19,8 +19,12 @@
       block:
         - name: Remove their objects, and wait for their pods
           novacorrente.platform.kubernetes_release: {state: removed, tier: "{{ item.name }}", cluster: "{{ item.cluster }}"}
-          loop: "{{ app_kubernetes_left }}"
+          loop: "{{ app_kubernetes_left | rejectattr('warning') }}"
           loop_control: {label: "{{ item.name }}"}
+
+        - name: Name those that stay in a cluster that cannot be asked
+          ansible.builtin.set_fact:
+            rollout_notes: "{{ rollout_notes | default([]) + app_kubernetes_left | map(attribute='warning') | select }}"
 
         - name: Leave their accounts and firewall rules to the next play
           ansible.builtin.set_fact:
@@ -74,3 +78,7 @@
       rescue:
         - name: Note what went wrong
           novacorrente.platform.rollout_run: {do: rescue, what: "The removal of applications on {{ inventory_hostname }}"}
+
+- name: Forget the clusters that have no application any more
+  import_playbook: known_clusters.yml
+  vars: {clusters_ended: true}

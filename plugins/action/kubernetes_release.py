@@ -15,12 +15,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate, ownership
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of, former_clusters
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import clusters_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import STEP_COMMANDS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, former, objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
 
@@ -49,7 +49,9 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _unused, args = self.validate_argument_spec(ARGUMENTS, required_if=[("state", "command", ["argv"])])
         self._applications = Applications(task_vars or {}, self._templar)
-        clusters = plain(clusters_of(self._applications.inventory)[0])
+        self._present = clusters = plain(clusters_of(self._applications.inventory)[0])
+        if args["state"] in ("leftovers", "removed"):
+            clusters = {**plain(former_clusters(self._applications.inventory)), **clusters}
         name = args["cluster"] or self._cluster_of(args["tier"])
         if name not in clusters:
             raise AnsibleActionFail(f"tier is {args['tier']!r} and cluster is {name!r}. Accepted is an application on a cluster of platform_kubernetes.")
@@ -66,9 +68,15 @@ class ActionModule(ActionBase):
         return str((self._applications.catalog.get(tier, {}).get("remote") or {}).get("name", ""))
 
     def _leftovers(self, cluster: Cluster) -> Result:
-        states = deployed(api_of(cluster), cluster)
-        left = {name: state for name, state in states.items() if self._cluster_of(name) != cluster["name"]}
-        rows = [{"name": name, "cluster": cluster["name"], "uses": state["uses"], "networks": cluster["networks"]} for name, state in left.items()]
+        is_former = cluster["name"] not in self._present
+        states = former.states_in(cluster, self._present.values()) if is_former else deployed(api_of(cluster), cluster)
+        rows = []
+        for name, state in states.items():
+            if self._cluster_of(name) != cluster["name"]:
+                place = {"name": name, "cluster": cluster["name"], "networks": cluster["networks"]}
+                rows.append({**place, "uses": state["uses"], "warning": state.get("warning", "")})
+        for warning in filter(None, (row["warning"] for row in rows)):
+            self._display.warning(warning)
         records = {name: state.get("record", {}) for name, state in states.items()}
         return {"changed": False, "leftovers": rows, "records": records, "refusals": self._refusals(records)}
 

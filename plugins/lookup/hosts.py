@@ -23,7 +23,7 @@ options:
       - V(names) gives the managed hosts as a list. The others give a pattern for a play.
       - V(managed) matches the managed hosts, V(others) the rest, and V(all) every host. V(none) matches no host, and only checks the inventory.
       - V(changed) is like V(managed), but in C(site.yml) without the hosts whose system is unchanged. V(changed names) is their list.
-      - V(clusters) matches the first managed host if the inventory has C(platform_kubernetes), and none with C(--limit).
+      - V(clusters) matches the first managed host if the inventory or the hosts know a cluster. With C(--limit), none.
       - V(controller) matches localhost, and needs no inventory.
       - V(acting) is the host that does the work of O(group). That is its first one, unless the run goes on without it.
       - V(off) lists the hosts that the run goes on without, and V(lock hosts) those that keep the platform's lock.
@@ -69,6 +69,7 @@ from ansible.plugins.lookup import LookupBase
 
 # Every playbook loads this lookup first.
 import ansible_collections.novacorrente.platform.plugins.plugin_utils._base.compiled_once  # noqa: F401
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import former_clusters
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.job_inventory import align_with_project
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off, lock_hosts
@@ -205,8 +206,9 @@ class LookupModule(LookupBase):
         if terms[0] == "roll call":
             return [",".join(managed) if len(managed) >= lock_hosts.COUNT else "nobody"]
         if terms[0] == "clusters":
-            given = managed and Inventory(with_hostvars(variables, self._loader), self._templar).value("platform_kubernetes", {})
-            return [managed[0] if given and not variables.get("ansible_limit") else "nobody"]
+            inventory = Inventory(with_hostvars(variables, self._loader), self._templar)
+            given = managed and (inventory.value("platform_kubernetes", {}) or former_clusters(inventory))
+            return [hosts_off.acting(managed)[0] if given and not variables.get("ansible_limit") else "nobody"]
         others = sorted(set(everybody).difference(managed))
         fast = record.read().unchanged
         answers = {

@@ -185,6 +185,15 @@ class Questions(Inputs):
     def ask_former(self) -> Values:
         return self.run.record.former
 
+    def ask_clusters(self) -> list[str]:
+        return self.deployed.cluster_names()
+
+    def ask_cluster_lists(self, has_ended: bool) -> Values:
+        """A run that has failed or has a limit may have left applications in a cluster."""
+        if not self.run.facts or (has_ended and (self.raw.get("ansible_limit") or not self.run.succeeded())):
+            return {}
+        return self.deployed.cluster_lists(has_ended)
+
     def ask_narrowed(self) -> bool:
         return self.run.record.narrowed
 

@@ -50,7 +50,9 @@ options:
     type: str
     default: ''
   cluster:
-    description: A name in C(platform_kubernetes). By default the application's cluster.
+    description:
+      - A name in C(platform_kubernetes). By default the application's cluster.
+      - For V(leftovers) and V(removed), also a cluster that has left the inventory and that the hosts still list.
     type: str
     default: ''
   release:
@@ -120,7 +122,9 @@ unrestricted:
   returned: when O(state=staged)
   type: bool
 leftovers:
-  description: Applications to remove, each with C(name), C(cluster), C(uses) and C(networks).
+  description:
+    - Applications to remove, each with C(name), C(cluster), C(uses) and C(networks).
+    - One with a C(warning) cannot be removed, because its cluster has left the inventory and cannot be asked.
   returned: when O(state=leftovers)
   type: list
   elements: dict

@@ -19,6 +19,8 @@ from .._base.tree import read_file
 STATE = "/var/lib/platform-applications"
 # The data that no application has any more.
 FORMER = f"{STATE}/former.json"
+# The clusters that have applications, so that a run finds them after they have left the inventory.
+CLUSTERS = f"{STATE}/clusters.json"
 # Has a file for each application that waits for a restore.
 HELD = f"{STATE}/held"
 # Below the edge's directory. With the name of an application after it, the file turns on its maintenance page.
@@ -46,4 +48,5 @@ def report(root: str) -> dict[str, t.Any]:
     held = sorted(os.listdir(HELD)) if os.path.isdir(HELD) else []
     closed = sorted(page.split(PAGE)[-1] for page in pages)
     members = {path.split(os.sep)[-2] for path in glob.glob(os.path.join(glob.escape(root), "*", "current"))}
-    return {"apps": apps, "former": former(), "held": held, "closed": closed, "tiers": sorted(members - set(apps))}
+    found = {"apps": apps, "former": former(), "held": held, "closed": closed, "tiers": sorted(members - set(apps))}
+    return {**found, "clusters": json.loads(read_file(CLUSTERS) or b"{}")}

@@ -22,6 +22,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
     compose,
     image,
+    known_clusters,
     left_data,
     links,
     maintenance,
@@ -43,6 +44,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import shared_defaults
 
 REGISTRY_VARIABLES = (
     "platform_registry",
@@ -82,6 +84,13 @@ def reported_by(variables: t.Mapping[str, t.Any]) -> dict[str, t.Mapping[str, t.
         for cluster, apps in own.get("app_kubernetes_running", {}).items():
             found[f"cluster {cluster}"] = {"apps": plain(apps)}
     return found
+
+
+def former_clusters(inventory: Inventory) -> dict[str, t.Mapping[str, t.Any]]:
+    """Those that have applications, and that platform_kubernetes no longer names."""
+    listed = known_clusters.merged(known_clusters.by_host(reported_by(inventory.variables)).values())
+    platform = str(inventory.value("platform_name", shared_defaults()["platform_name"]))
+    return known_clusters.former(listed, inventory.value("platform_kubernetes", {}), platform)
 
 
 class Applications:

@@ -152,10 +152,8 @@ def problems(app: App, providers: Providers) -> t.Iterator[AppProblem]:
     name = app["name"]
     for service, given in app["uses"].items():
         if service not in providers:
-            accepted = (
-                f"a service whose tier has hosts in the inventory, or an application with a port and no Gateway: {', '.join(providers) or 'there is none'}"
-            )
-            accepted += f"; or {external.ACCEPTED}"
+            accepted = "a service whose tier has hosts in the inventory, or an application with a port and no Gateway"
+            accepted += f": {', '.join(providers) or 'there is none'}; or {external.ACCEPTED}"
             yield AppProblem(name, f"uses.{service}", None, f"names a service that no tier offers{v.suggestion(service, providers)}", accepted, "APP_USES")
             continue
         try:

@@ -116,6 +116,8 @@ def find_unchanged(site: Site, lenient: bool) -> Unchanged:
         raise Unsuited("a restore has not ended")
     if deployed.former() or deployed.is_narrowed():
         raise Unsuited("the data of an application change")
+    if deployed.cluster_lists(has_ended=True):
+        raise Unsuited("a cluster still has applications")
     return unchanged
 
 

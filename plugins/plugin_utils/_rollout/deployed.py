@@ -15,8 +15,9 @@ import typing as t
 from ansible.errors import AnsibleError
 
 from ...module_utils._release.model import NEW
-from .._apps import left_data, ownership, relatives
-from .._apps.inventory import Applications, reported_by
+from .._apps import known_clusters, left_data, ownership, relatives
+from .._apps.inventory import Applications, former_clusters, reported_by
+from .._apps.load import clusters_of
 from .._apps.records import data_names_of
 from .._backup import sharing
 from .._base.playbook_options import names_in
@@ -81,6 +82,19 @@ class Deployed:
         noted = {host: report.get("former", {}) for host, report in self.reports.items()}
         former = left_data.former_after(noted.values(), self.running, self.validated, self.option("forget_data"))
         return {host: former for host, own in noted.items() if own != former and host in self.inputs.managed}
+
+    def cluster_names(self) -> list[str]:
+        """Those of the inventory, and those that only the hosts know."""
+        inventory = self.applications.inventory
+        return [*clusters_of(inventory)[0], *former_clusters(inventory)]
+
+    def cluster_lists(self, has_ended: bool) -> dict[str, known_clusters.Listed]:
+        """The new list of clusters, for each host that needs one."""
+        lists = known_clusters.by_host(self.reports)
+        if not any(lists.values()) and not any(entry["remote"] for entry in self.inputs.catalog.values()):
+            return {}
+        final = known_clusters.wanted(clusters_of(self.applications.inventory)[0], self.inputs.catalog)
+        return known_clusters.to_write(lists, final, has_ended)
 
     def is_narrowed(self) -> bool:
         """Whether accounts and firewalls have to be narrowed once the old releases have stopped."""
