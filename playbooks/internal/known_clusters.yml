@@ -8,7 +8,8 @@
   # Every host keeps the list, and one is enough.
   ignore_unreachable: true
   vars:
-    clusters_by_host: "{{ lookup('novacorrente.platform.rollout', 'cluster_lists', has_ended=clusters_ended) }}"
+    clusters_by_host: >-
+      {{ lookup('novacorrente.platform.rollout', 'cluster_lists', has_ended=clusters_ended | default(false)) }}
   tasks:
     - name: Record the clusters
       block:
