@@ -81,9 +81,9 @@ demo: ## From a fresh machine to inventories/prod on three hosts, and a release 
 demo-three: setup
 	@$(step) demo
 
-demo-kubernetes: setup ## Run an application on a real Kubernetes cluster, on five hosts of their own
+demo-kubernetes: setup ## Move the API and the workers of inventories/prod to a real cluster, and scale them; DO=remove
 	@$(call heading,Kubernetes)
-	@$(env); $(harness) python -m harness.kubernetes_lab $(DO)
+	@$(env); $(harness) python -m harness.kubernetes_tour $(DO)
 
 host-image: setup
 	@$(env); tools/images.py host

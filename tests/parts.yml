@@ -243,3 +243,14 @@ kubernetes:
   minutes: 30
   rare: true
   paths: [roles/app_kubernetes, "plugins/*/_kubernetes"]
+autoscaling:
+  run: pytest tests/e2e/autoscaling/test_example.py
+  lane: alone
+  minutes: 28
+  rare: true
+  paths: [inventories/kubernetes.yml, roles/api, roles/worker, roles/app_kubernetes, "plugins/*/_kubernetes"]
+pods:
+  run: pytest tests/e2e/autoscaling/test_pods.py
+  lane: alone
+  minutes: 24
+  rare: true

@@ -25,7 +25,7 @@ if [ -d "$LAB_STATE" ] || [ -d "$LAB_RUN" ]; then
 fi
 say "Removing generated files"
 find inventories/lab -type l -delete
-rm -rf .lab .venv .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis tests/output inventories/{bare,demo} inventories/lab/pki examples/pipeline/source/*/node_modules examples/pipeline/source/*/dist \
+rm -rf .lab .venv .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis tests/output inventories/{bare,demo,e2e-*} inventories/lab/pki examples/pipeline/source/*/node_modules examples/pipeline/source/*/dist \
   inventories/lab/generated.yml inventories/lab/group_vars/all/images.yml inventories/lab/group_vars/all/vault.yml novacorrente-platform-*.tar.gz
 find . -path ./.git -prune -o -name __pycache__ -type d -prune -exec rm -rf {} +
 say "Left in place: OS packages that were installed"

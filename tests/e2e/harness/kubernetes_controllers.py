@@ -10,23 +10,26 @@ import typing as t
 
 from harness import kubernetes_lab as lab
 from harness import kubernetes_programs as programs
+from harness.kubernetes_cluster import Cluster
 
 SYSTEM = "kube-system"
 BALANCED = f"{lab.NETWORK}.99"
 GATEWAY, HTTP, HTTPS = {"name": "public", "namespace": SYSTEM}, 9080, 9443
 GATEWAY_API = "gateway.networking.k8s.io/v1"
+EXTERNAL = "external.metrics.k8s.io"
 
 
-def define(folder: pathlib.Path, group: str) -> list[str]:
+def define(folder: pathlib.Path, group: str, cluster: Cluster = lab.KUBERNETES) -> list[str]:
     files = [f"--filename={file}" for file in sorted(folder.glob(f"*{group}_*.yaml")) if "_vap_" not in file.name]
-    lab.kubectl("apply", "--server-side", *files)
-    lab.kubectl("wait", "--for=condition=Established", *files)
+    cluster.kubectl("apply", "--server-side", *files)
+    cluster.kubectl("wait", "--for=condition=Established", *files)
     return files
 
 
-def certificate(folder: str) -> None:
+def certificate(folder: str, cluster: Cluster = lab.KUBERNETES) -> None:
     options = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost"
-    lab.on("node1", f"mkdir -p {folder}; cd {folder}; openssl req -x509 {options} -keyout tls.key -out tls.crt; cp tls.crt ca.crt")
+    made = f"openssl req -x509 {options} -keyout tls.key -out tls.crt; cp tls.crt ca.crt"
+    cluster.on(cluster.control, f"mkdir -p {folder}; cd {folder}; {made}")
 
 
 def enforce_policies(*nodes: str) -> None:
@@ -76,30 +79,41 @@ def gateway() -> t.Iterator[None]:
     lab.kubectl("delete", *files)
 
 
+def register_metrics(service: dict[str, t.Any], cluster: Cluster) -> None:
+    spec = {"group": EXTERNAL, "version": "v1beta1", "groupPriorityMinimum": 100, "versionPriority": 100}
+    spec.update(insecureSkipTLSVerify=True, service=service)
+    cluster.apply("apiregistration.k8s.io/v1", "APIService", f"v1beta1.{EXTERNAL}", spec=spec)
+    cluster.kubectl("wait", f"apiservice/v1beta1.{EXTERNAL}", "--for=condition=Available", "--timeout=180s")
+
+
 @contextlib.contextmanager
 def external_metrics(service: dict[str, t.Any]) -> t.Iterator[None]:
-    group = "external.metrics.k8s.io"
-    spec = {"group": group, "version": "v1beta1", "groupPriorityMinimum": 100, "versionPriority": 100, "insecureSkipTLSVerify": True}
-    lab.apply("apiregistration.k8s.io/v1", "APIService", f"v1beta1.{group}", spec={**spec, "service": service})
     try:
-        lab.kubectl("wait", f"apiservice/v1beta1.{group}", "--for=condition=Available", "--timeout=120s")
+        register_metrics(service, lab.KUBERNETES)
         yield
     finally:
-        lab.kubectl("delete", f"apiservice/v1beta1.{group}")
+        lab.kubectl("delete", f"apiservice/v1beta1.{EXTERNAL}")
+
+
+def start_keda(cluster: Cluster) -> dict[str, t.Any]:
+    """Its operator and its adapter, without its admission webhooks. Returns the service of the adapter."""
+    node = cluster.control
+    define(programs.source(programs.KEDA) / "config/crd/bases", "keda.sh", cluster)
+    if not cluster.on(node, "ls /srv/keda || true"):
+        certificate("/srv/keda", cluster)
+    settings = {"WATCH_NAMESPACE": "", "POD_NAMESPACE": SYSTEM, "KEDA_CLUSTER_OBJECT_NAMESPACE": SYSTEM}
+    cluster.serve(node, "keda-operator --cert-dir=/srv/keda --metrics-bind-address=0", **settings)
+    logins = [f"--{use}-kubeconfig=/etc/kubernetes/admin.conf" for use in ("lister", "authentication", "authorization")]
+    adapter = "keda-adapter --cert-dir=/srv/keda --secure-port=6444 --metrics-service-address=localhost:9666"
+    cluster.serve(node, " ".join([adapter, *logins]), **settings)
+    cluster.apply("v1", "Service", "keda", SYSTEM, spec={"type": "ExternalName", "externalName": "localhost"})
+    return {"name": "keda", "namespace": SYSTEM, "port": 6444}
 
 
 @contextlib.contextmanager
 def keda() -> t.Iterator[None]:
-    """Its operator and its adapter, without its admission webhooks. The operator stays, for its finalizers."""
-    define(programs.source(programs.KEDA) / "config/crd/bases", "keda.sh")
-    if not lab.on("node1", "ls /srv/keda || true"):
-        certificate("/srv/keda")
-    settings = {"WATCH_NAMESPACE": "", "POD_NAMESPACE": SYSTEM, "KEDA_CLUSTER_OBJECT_NAMESPACE": SYSTEM}
-    lab.serve("node1", "keda-operator --cert-dir=/srv/keda --metrics-bind-address=0", **settings)
-    logins = " ".join(f"--{use}-kubeconfig=/etc/kubernetes/admin.conf" for use in ("lister", "authentication", "authorization"))
-    lab.serve("node1", f"keda-adapter --cert-dir=/srv/keda --secure-port=6444 --metrics-service-address=localhost:9666 {logins}", **settings)
-    lab.apply("v1", "Service", "keda", SYSTEM, spec={"type": "ExternalName", "externalName": "localhost"})
-    with external_metrics({"name": "keda", "namespace": SYSTEM, "port": 6444}):
+    """The operator stays afterwards, for its finalizers."""
+    with external_metrics(start_keda(lab.KUBERNETES)):
         yield
 
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A second lab: two hosts with a platform, and three for a Kubernetes cluster. It has its own network and secrets, and does not need the nine hosts.
+"""A second lab: two hosts with a platform, and three for a Kubernetes cluster.
 
-`make demo-kubernetes` starts it and deploys an application; with `DO=remove` it removes it.
+It has its own network and secrets, and does not need the nine hosts.
 """
 
 from __future__ import annotations
@@ -12,14 +12,13 @@ import json
 import os
 import pathlib
 import shutil
-import subprocess
-import sys
 import typing as t
 
 import yaml
 
 from harness import app_images, lab_hosts, lab_images, support
 from harness import kubernetes_programs as programs
+from harness.kubernetes_cluster import Cluster, run
 
 NAME = os.environ.get("LAB_KUBERNETES_NAME", "novacorrente-k8s")
 NETWORK = os.environ.get("LAB_KUBERNETES_SUBNET", "198.18.8.0/24").rpartition(".")[0]
@@ -40,33 +39,10 @@ CLUSTER = {"kubeconfig": str(ADMIN), "context": "lab", "namespace": NAMESPACE, "
 # A node has the processors of this machine, and the default requests would fill them.
 SMALL = {"cluster": "lab", "request_cpus": 0.05, "request_memory_mib": 32, "ready_seconds": 3}
 
-
-def run(*argv: t.Any, stdin: str = "", timeout: int = 1800, **environment: str) -> str:
-    done = subprocess.run(list(map(str, argv)), input=stdin, env={**os.environ, **environment}, capture_output=True, text=True, timeout=timeout)
-    assert done.returncode == 0, f"{' '.join(map(str, argv[:5]))}: {done.stdout[-2000:]}{done.stderr[-2000:]}"
-    return done.stdout
-
-
-def on(host: str, command: str, stdin: str = "") -> str:
-    return run("docker", "exec", "--interactive", f"{NAME}-{host}", "bash", "-euc", command, stdin=stdin)
-
-
-def kubectl(*arguments: str, stdin: str = "") -> str:
-    return run(programs.path("kubectl"), f"--kubeconfig={ADMIN}", f"--namespace={NAMESPACE}", *arguments, stdin=stdin)
-
-
-def get(*arguments: str) -> t.Any:
-    return json.loads(kubectl("get", "--output=json", *arguments))
-
-
-def pods(app: str, key: str = "", section: str = "metadata") -> list[t.Any]:
-    """An application's pods that are not stopping, or one value of each."""
-    found = get("pods", f"--selector=app.kubernetes.io/name={app},app.kubernetes.io/component=member")["items"]
-    return [pod[section][key] if key else pod for pod in found if "deletionTimestamp" not in pod["metadata"]]
-
-
-def replicas(app: str) -> int:
-    return int(get("deployment", app)["status"].get("readyReplicas", 0))
+KUBERNETES = Cluster(NAME, {node: f"{NETWORK}.{number}" for node, number in ALL_NODES.items()}, ADMIN, NAMESPACE)
+on, serve, join = KUBERNETES.on, KUBERNETES.serve, KUBERNETES.join
+kubectl, get, apply = KUBERNETES.kubectl, KUBERNETES.get, KUBERNETES.apply
+pods, replicas = KUBERNETES.pods, KUBERNETES.replicas
 
 
 def versions() -> dict[tuple[str, str], t.Any]:
@@ -81,11 +57,6 @@ def as_account(name: str) -> dict[str, t.Any]:
     config["users"][0]["user"] = {"token": kubectl("create", "token", name).strip()}
     file.write_text(yaml.safe_dump(config))
     return {**CLUSTER, "kubeconfig": str(file)}
-
-
-def apply(version: str, kind: str, name: str, namespace: str = NAMESPACE, **content: t.Any) -> None:
-    item = {"apiVersion": version, "kind": kind, "metadata": {"name": name}, **content}
-    kubectl("apply", "--server-side", f"--namespace={namespace}", "--filename=-", stdin=json.dumps(item))
 
 
 def succeeded(done: support.Run) -> support.Run:
@@ -109,22 +80,8 @@ def start_hosts() -> None:
     (INVENTORY / "generated.yml").write_text(yaml.safe_dump(generated))
 
 
-def copy(node: str, *files: pathlib.Path) -> None:
-    for file in files:
-        run("docker", "cp", "--follow-link", file, f"{NAME}-{node}:/opt/kubernetes/")
-
-
-def serve(node: str, command: str, **environment: str) -> None:
-    """Runs a program on a node as the cluster's administrator, unless it runs already."""
-    name = command.split()[0]
-    if on(node, f"systemctl is-active {name} || true").strip() != "active":
-        copy(node, programs.path(name))
-        variables = " ".join(f"{key}={value}" for key, value in environment.items())
-        on(node, f". /opt/kubernetes/unit.sh; unit {name} env KUBECONFIG=/etc/kubernetes/admin.conf {variables} /opt/kubernetes/{command}")
-
-
 def address(node: str) -> str:
-    return f"{NETWORK}.{ALL_NODES[node]}"
+    return KUBERNETES.nodes[node]
 
 
 def publish(*nodes: str) -> None:
@@ -132,19 +89,10 @@ def publish(*nodes: str) -> None:
     on("node1", "cat >/etc/pool.hosts; systemctl restart lab-dns", "".join(f"{address(node)} {POOL}\n" for node in nodes))
 
 
-def install(node: str) -> None:
-    control = node == "node1"
-    packages = "containernetworking-plugins conntrack ipset curl busybox-static" + " etcd-server dnsmasq-base" * control
-    on(node, f"mkdir -p /opt/kubernetes /etc/kubernetes; apt-get -q update; apt-get -qy install --no-install-recommends {packages}")
-    on(node, "systemctl mask --now docker.socket docker.service etcd.service")
-    names = ["kubelet", "kube-proxy", *(["kubeadm", "kubectl", "kube-apiserver", "kube-controller-manager", "kube-scheduler", "metrics-server"] * control)]
-    copy(node, *map(programs.path, names), *(pathlib.Path(__file__).parents[1] / "kubernetes" / "cluster").iterdir())
-
-
 def install_nodes() -> None:
     programs.path("kubectl")
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(install, ALL_NODES))
+        list(pool.map(KUBERNETES.install, ALL_NODES))
     listening = f"--bind-interfaces --listen-address={address('node1')} --local=/{POOL}/ --addn-hosts=/etc/pool.hosts"
     on("node1", f". /opt/kubernetes/unit.sh; unit lab-dns dnsmasq --keep-in-foreground {listening}")
     publish(*NODES)
@@ -152,20 +100,8 @@ def install_nodes() -> None:
         on(host, f"echo nameserver {address('node1')} >/etc/resolv.conf")
 
 
-def join(node: str) -> None:
-    for source, target in (("pki/ca.crt", "ca.crt"), ("admin.conf", "admin.conf"), (f"{node}.conf", "node.conf")):
-        on(node, f"cat >/etc/kubernetes/{target}", on("node1", f"cat /etc/kubernetes/{source}"))
-    on(node, f"bash /opt/kubernetes/node.sh zone-{node[-1]} {address(node)} {' '.join(map(address, ALL_NODES))}")
-
-
 def start_cluster() -> None:
-    on("node1", f"bash /opt/kubernetes/control.sh {address('node1')} {' '.join(ALL_NODES)}")
-    for node in NODES:
-        join(node)
-    config = yaml.safe_load(on("node1", "cat /etc/kubernetes/admin.conf"))
-    config["contexts"][0]["name"] = config["current-context"] = "lab"
-    ADMIN.touch(0o600)
-    ADMIN.write_text(yaml.safe_dump(config))
+    KUBERNETES.start(NODES)
 
 
 def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[str] = (), **variables: t.Any) -> None:
@@ -236,23 +172,8 @@ def running() -> t.Iterator[None]:
                 if not (done := ROOT / f"{step.__name__}.done").exists():
                     step()
                     done.touch()
-            support.wait_for("the nodes and their metrics", lambda: len(kubectl("top", "nodes", "--no-headers").splitlines()) == len(NODES), 600, 5)
+            KUBERNETES.wait_for_metrics(len(NODES))
             yield
     finally:
         os.environ.clear()
         os.environ.update(before)
-
-
-def demo() -> None:
-    with running():
-        app_images.push("go-httpbin:2.18.3")
-        app = httpbin("2.18.3", kubernetes={**SMALL, "autoscale": {"min": 2, "max": 5}})
-        succeeded(deploy("demo", {"httpbin": app}))
-        print(kubectl("get", "pods,hpa,service"))
-        print(f"curl --cacert {support.ca_file()} https://{support.vip()}/get")
-        print(f"{programs.path('kubectl')} --kubeconfig {ADMIN} --namespace {NAMESPACE} get pods")
-        print(f"PLATFORM_VAULT_PASSWORD_FILE={os.environ['PLATFORM_VAULT_PASSWORD_FILE']} ansible-playbook -i {INVENTORY} playbooks/status.yml")
-
-
-if __name__ == "__main__":
-    remove() if sys.argv[1:] == ["remove"] else demo()

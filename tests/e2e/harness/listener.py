@@ -19,6 +19,7 @@ class Listener:
     def __init__(self, token: str) -> None:
         self.token, self.moves = token, 0
         self.failures: list[str] = []
+        self.messages: list[str] = []
         self.greeted, self.stop = threading.Event(), threading.Event()
         self.thread = threading.Thread(target=lambda: asyncio.run(self.listen()))
 
@@ -30,6 +31,7 @@ class Listener:
                     self.failures.append(f"The WebSocket ended without notice: {message.type.name} {message.data}")
                     return
                 self.greeted.set()
+                self.messages.append(message.data)
                 if message.json().get("type") == "reconnect":
                     self.moves += 1
                     return
