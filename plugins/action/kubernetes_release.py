@@ -15,16 +15,17 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import client_certificate, ownership
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of, former_clusters
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import STEP_COMMANDS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, former, objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.namespace import Cluster
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, Result, Wanted, api_of, deployed
 
 STATES = ["staged", "before_deploy", "active", "reverted", "retired", "restricted", "proven", "reported", "removed", "leftovers"]
-STATES += ["stopped", "noted"]
+STATES += ["stopped", "noted", *STEP_COMMANDS, "command"]
 # The keys of an application's record that a cluster stores.
 NOTED = ("data_name", "origin", "data", "accounts")
 ARGUMENTS = {
@@ -35,6 +36,7 @@ ARGUMENTS = {
     "recorded": {"type": "bool", "default": False},
     "restarted": {"type": "str", "default": ""},
     "set": {"type": "str", "default": ""},
+    "argv": {"type": "list", "elements": "str"},
 }
 
 
@@ -45,9 +47,11 @@ class ActionModule(ActionBase):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
-        _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
+        _unused, args = self.validate_argument_spec(ARGUMENTS, required_if=[("state", "command", ["argv"])])
         self._applications = Applications(task_vars or {}, self._templar)
-        clusters = plain(clusters_of(self._applications.inventory)[0])
+        self._present = clusters = plain(clusters_of(self._applications.inventory)[0])
+        if args["state"] in ("leftovers", "removed"):
+            clusters = {**plain(former_clusters(self._applications.inventory)), **clusters}
         name = args["cluster"] or self._cluster_of(args["tier"])
         if name not in clusters:
             raise AnsibleActionFail(f"tier is {args['tier']!r} and cluster is {name!r}. Accepted is an application on a cluster of platform_kubernetes.")
@@ -64,9 +68,15 @@ class ActionModule(ActionBase):
         return str((self._applications.catalog.get(tier, {}).get("remote") or {}).get("name", ""))
 
     def _leftovers(self, cluster: Cluster) -> Result:
-        states = deployed(api_of(cluster), cluster)
-        left = {name: state for name, state in states.items() if self._cluster_of(name) != cluster["name"]}
-        rows = [{"name": name, "cluster": cluster["name"], "uses": state["uses"], "networks": cluster["networks"]} for name, state in left.items()]
+        is_former = cluster["name"] not in self._present
+        states = former.states_in(cluster, self._present.values()) if is_former else deployed(api_of(cluster), cluster)
+        rows = []
+        for name, state in states.items():
+            if self._cluster_of(name) != cluster["name"]:
+                place = {"name": name, "cluster": cluster["name"], "networks": cluster["networks"]}
+                rows.append({**place, "uses": state["uses"], "warning": state.get("warning", "")})
+        for warning in filter(None, (row["warning"] for row in rows)):
+            self._display.warning(warning)
         records = {name: state.get("record", {}) for name, state in states.items()}
         return {"changed": False, "leftovers": rows, "records": records, "refusals": self._refusals(records)}
 
@@ -110,6 +120,10 @@ class ActionModule(ActionBase):
             return member.restrict()
         if state == "before_deploy":
             return member.before_deploy(self._wanted(member))
+        if state in STEP_COMMANDS:
+            return member.step_command(state, args["release"])
+        if state == "command":
+            return member.command(plain(args["argv"]))
         if state == "active":
             return member.activate(args["release"], None if args["recorded"] else self._wanted(member), args["restarted"])
         return member.revert(args["release"]) if state == "reverted" else member.retire() if state == "retired" else member.record_known_good(args["set"])

@@ -22,6 +22,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
     compose,
     image,
+    known_clusters,
     left_data,
     links,
     maintenance,
@@ -43,6 +44,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbook_options import names_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import shared_defaults
 
 REGISTRY_VARIABLES = (
     "platform_registry",
@@ -82,6 +84,13 @@ def reported_by(variables: t.Mapping[str, t.Any]) -> dict[str, t.Mapping[str, t.
         for cluster, apps in own.get("app_kubernetes_running", {}).items():
             found[f"cluster {cluster}"] = {"apps": plain(apps)}
     return found
+
+
+def former_clusters(inventory: Inventory) -> dict[str, t.Mapping[str, t.Any]]:
+    """Those that have applications, and that platform_kubernetes no longer names."""
+    listed = known_clusters.merged(known_clusters.by_host(reported_by(inventory.variables)).values())
+    platform = str(inventory.value("platform_name", shared_defaults()["platform_name"]))
+    return known_clusters.former(listed, inventory.value("platform_kubernetes", {}), platform)
 
 
 class Applications:
@@ -154,7 +163,7 @@ class Applications:
         proxied = services.proxied(app, self.providers)
         ways = []
         for each in proxied:
-            ways += services.ways_through(self.providers[each]["offers"], self.fields(name, each, app["uses"][each]))
+            ways += services.ways_to(self.providers[each], self.fields(name, each, app["uses"][each]))
         settings = {**app, "services": compose.names_of(app), "proxied": ways, "owner": str(compose.UID)}
         settings["links"] = links.links_of(app, self.providers)
         settings.update(called=bool(self.catalog[name]["clients"]), private=self.is_private(name))
@@ -168,6 +177,10 @@ class Applications:
     def is_private(self, name: str) -> bool:
         """Whether only the applications that use it may send it requests."""
         return bool(self.catalog[name]["clients"]) and not self.catalog[name]["routes"]
+
+    def checks_callers(self, name: str) -> bool:
+        """No firewall protects pods, so they need their callers' token also beside the edge's certificate."""
+        return self.is_private(name) or bool(self.catalog[name]["clients"] and self.catalog[name]["remote"])
 
     def seeds(self) -> tuple[str, str]:
         """platform_app_secret, and its other value while it changes."""
@@ -240,7 +253,7 @@ class Applications:
             {service: self.fields(name, service, given) for service, given in app["uses"].items()},
             value("__app_kubernetes_proxy_image" if app["kubernetes"] else "app_proxy_image", "") if needs_proxy else "",
             int(value("platform_health_check_factor", 1)),
-            self.tokens(name) if self.is_private(name) or app["ports"] else (),
+            self.tokens(name) if self.checks_callers(name) or app["ports"] else (),
             self.data_names,
             boolean(value("platform_light_idle", False)),
         )
