@@ -274,6 +274,11 @@ edge:
   returned: with O(closed_ports)
   type: dict
   version_added: 0.5.0
+apt_is_ready:
+  description: Whether the host is new, has package lists, and has no installation to finish.
+  returned: where the host answered
+  type: bool
+  version_added: 0.5.0
 former_address:
   description: The address with which the host was last configured, if it has O(address) in its place. Otherwise empty.
   returned: where the host answered
@@ -309,7 +314,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host import
     takeover,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_root
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import Converged, own_fact
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import FACT, Converged, own_fact
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import is_apt_ready
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.preflight import Wanted, poll
 
 
@@ -396,6 +402,7 @@ def main() -> None:
         left_open = [record["name"] for record in Journal(params["root"]).open()]
         found: dict[str, t.Any] = {"preflight": facts, "left_open": left_open}
         found["applications"] = applications.report(params["root"])
+        found["apt_is_ready"] = not os.path.exists(FACT) and is_apt_ready()
         found["former_address"] = address.lost(address.recorded(), params["address"], facts["addresses"])
         if params["closed_ports"] is not None:
             found["edge"] = edge_addresses.report(params["root"], params["address"], params["closed_ports"])

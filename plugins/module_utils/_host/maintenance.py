@@ -75,9 +75,6 @@ class Host:
         words = self.upgrade_words()
         if glob.glob(UNFINISHED):
             return ["an upgrade was interrupted"]
-        # apt takes a second to find that nothing is left.
-        if self.params["packages"] == "unfinished" and self.module.run_command(["dpkg", "--audit"])[:2] == (0, ""):
-            return []
         return upgrades(self.run(self.apt("--simulate", *words))) if words else []
 
     def engine(self) -> dict[str, str]:

@@ -10,11 +10,12 @@ from __future__ import annotations
 
 import dataclasses
 import fcntl
+import glob
 import pathlib
 import subprocess
 import typing as t
 
-from .maintenance import ENVIRONMENT, KEEP
+from .maintenance import ENVIRONMENT, KEEP, UNFINISHED
 
 # A reboot ends the installation, and empties this directory.
 RUN = "/run"
@@ -36,6 +37,14 @@ def missing(names: t.Iterable[str]) -> list[str]:
     lines = subprocess.run(words, capture_output=True, text=True, check=False).stdout.splitlines()
     installed = {line.split()[1] for line in lines if line.startswith("installed ")}
     return [name for name in dict.fromkeys(names) if name not in installed]
+
+
+def is_apt_ready() -> bool:
+    """Whether there are package lists, and dpkg has nothing to finish."""
+    if not glob.glob("/var/lib/apt/lists/*_Packages*") or glob.glob(UNFINISHED):
+        return False
+    audit = subprocess.run(["dpkg", "--audit"], capture_output=True, check=False)
+    return not audit.returncode and not audit.stdout
 
 
 @dataclasses.dataclass(frozen=True)

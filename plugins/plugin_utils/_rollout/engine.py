@@ -24,7 +24,7 @@ from .flows import Flow, Planned, Progress, Together, on, on_host
 from .model import Entry, Plan, Task, Turn, Values, outside_turns
 from .parallel import Round
 from .release import Taker
-from .state import PROBE, UNCLEAR, Run
+from .state import DONE, PROBE, UNCLEAR, Run
 from .steps import Step
 
 # A part of a phase. It returns the rounds of turns that follow it.
@@ -332,9 +332,9 @@ class Engine:
         yield from at_once([self.take_in_order(own) for own in by_tier.values()])
 
     def take_in_order(self, own: t.Sequence[Turn]) -> Flow[None]:
-        """The round has been found due, so only the turns after the first are checked again."""
+        """Only turns that have ended can stop the later ones. `Run.stopped` takes one that is under way for lost."""
         for turn in own:
-            if turn is own[0] or turns.is_due(self.run, turn):
+            if turn is own[0] or set(self.run.record.outcomes.values()) <= {DONE}:
                 yield from at_once([self.take(turn, host) for host in turn.hosts])
 
     def take(self, turn: Turn, host: str) -> Flow[None]:

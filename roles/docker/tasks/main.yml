@@ -60,12 +60,13 @@
       - paths: []
         command: "{{ __platform_start + ['docker.service'] }}"
         holds: "{{ __platform_are_running + ['docker.service'] }}"
+  register: __docker_started
 
 - name: Look whether the engine must be restarted
   ansible.builtin.stat:
     path: /run/platform-docker-restart-pending
   register: __docker_pending
-  when: __docker_took_settings
+  when: __docker_took_settings and __docker_started is not changed
 
 - name: Report a pending restart of the engine
   ansible.builtin.debug:

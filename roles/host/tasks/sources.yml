@@ -45,6 +45,7 @@
   # A host that has just started may be fetching them itself.
   retries: 5
   delay: 10
+  when: not validate_asked.apt_is_ready | default(false)
 
 # After a power cut, for instance. apt refuses to install anything until then, here and in the roles that follow.
 - name: Finish what dpkg was interrupted in
@@ -54,7 +55,9 @@
     reboot: "false"
     root: "{{ platform_root }}"
   # A host that does not tell yet may have lost power in its first run.
-  when: __host_local.dpkg_interrupted | default(__host_packages is not subset(__host_local.packages | default([])))
+  when:
+    - not validate_asked.apt_is_ready | default(false)
+    - __host_local.dpkg_interrupted | default(__host_packages is not subset(__host_local.packages | default([])))
   register: __host_finished
   # A foreign package whose script always fails is no reason to leave the host out. Where something has to be installed, apt says the same below.
   ignore_errors: true

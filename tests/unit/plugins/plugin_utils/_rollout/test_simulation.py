@@ -7,6 +7,7 @@ import pytest
 import simulation
 from simulated_hosts import CRASHES, ERRS, UNMIGRATED, UNREADY, Broken
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     aftermath,
     calls,
@@ -196,3 +197,33 @@ def test_it_finds_a_fault_in_the_engine(monkeypatch, owner, name, faulty, broken
         for platform in ("one host", "three hosts"):
             simulation.with_every_fault(platform, "new")
             simulation.with_every_fault(platform, ERRS)
+
+
+def without_members():
+    world = simulation.World(simulation.catalog_of("two applications"), [])
+    for member in world.members.values():
+        vars(member).update(here=Place("", "a"), slots={}, known_good=[])
+    # Nobody is served before the first start.
+    world.check_serving = lambda: None
+    return world
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_applications_that_start_together_each_pass_their_final_gate(seed):
+    world = without_members()
+    attempt = simulation.Attempt(world, seed)
+    assert attempt.run("new").succeeded()
+    gated = {call.arguments["tier"] for call in attempt.made if call.arguments.get("phase") == "final"}
+    assert gated == {"web", "api"}
+    assert [member.known_good[0]["release"] for member in world.members.values()] == ["new"] * 4
+
+
+@pytest.mark.parametrize("fault", ["fail", "drop", "kill", "kill after"])
+def test_the_next_run_finishes_a_first_start_with_a_fault_at_any_call(fault):
+    clean = simulation.Attempt(without_members(), 0)
+    clean.run("new")
+    for number in range(len(clean.made)):
+        world = without_members()
+        simulation.Attempt(world, 0, fault, number).run("new")
+        assert simulation.Attempt(world, 1).run("new").succeeded()
+        assert {member.known_good[0]["release"] for member in world.members.values()} == {"new"}
