@@ -73,6 +73,12 @@
       vars: {service: registry}
       when: "'registry' in group_names"
 
+    # Not earlier, because the steps above would get less of the processor. The roles repeat what fails.
+    - name: Begin to install the packages of monitoring and backups
+      novacorrente.platform.rollout_run: {do: install_ahead, roles: [tls, prometheus, logstore, backup]}
+      when: __host_ahead is defined
+      failed_when: false
+
     # Rollouts use it, so only the first deployment provides it after the members (finish.yml).
     - name: Provide monitoring
       ansible.builtin.include_tasks: tasks/monitoring.yml

@@ -14,14 +14,19 @@ class ActionModule(CachedModuleAction):
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         result = super().run(tmp, task_vars)
+        variables, args = task_vars or {}, self._task.args
+        # Without an installation in this run, the fact is from a cache.
+        known = variables.get("ansible_facts", {}).get("platform_packages", ()) if "__host_ahead" in variables else ()
+        if set(args["names"]) <= set(known):
+            return {**result, "changed": False, "missing": []}
         result.update(self._execute_module("novacorrente.platform.packages", task_vars=task_vars))
-        if result.get("failed") or not result["missing"]:
+        if result.get("failed") or args.get("background") or not result["missing"]:
             return result
         arguments = {
             "name": result["missing"],
             "state": "present",
             "install_recommends": False,
-            "cache_valid_time": self._task.args.get("cache_valid_time", 86400),
+            "cache_valid_time": args.get("cache_valid_time", 86400),
             "lock_timeout": 120,
         }
         return {**result, **ActionBase._execute_module(self, "ansible.builtin.apt", arguments, task_vars=task_vars)}

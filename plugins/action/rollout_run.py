@@ -16,7 +16,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addres
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import one_go, playbook, records
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.packages import batches
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     aftermath,
     outcome,
@@ -150,9 +149,13 @@ class ActionModule(RolloutAction):
         return {"systems": unchanged.systems, "tiers": unchanged.tiers, "services": unchanged.services}
 
     def do_install_ahead(self, roles: t.Sequence[str]) -> Result:
-        """Begins to install the packages of these roles."""
-        declared = [self.inputs.role(role).value(f"__{role}_installs") for role in roles]
-        return self.action("packages", ahead=batches(declared))
+        """Begins to install the packages that these roles declare for this host, each in `__<role>_installs`."""
+        names, idle = [], {}
+        for role in roles:
+            declared = self.inputs.role(role).value(f"__{role}_installs")
+            names += declared["names"]
+            idle.update(declared.get("idle", {}))
+        return self.action("packages", names=names, idle=idle, background=True)
 
     def do_live(self) -> Result:
         """In the first deployment, which has more to do."""

@@ -27,26 +27,19 @@ options:
     description: Packages that are installed when the task ends, without those that they recommend.
     type: list
     elements: str
-    default: []
+    required: true
   cache_valid_time:
     description: Seconds after which the package lists are fetched again.
     type: int
     default: 86400
-  ahead:
-    description: Batches to install in the background, one after the other. The task does not wait for them.
-    type: list
-    elements: dict
-    default: []
-    suboptions:
-      names:
-        description: Its packages.
-        type: list
-        elements: str
-        required: true
-      idle:
-        description: By package, the units that its installation must neither enable nor start.
-        type: dict
-        default: {}
+  background:
+    description: Begin to install O(names), and do not wait for it. A failure is not reported.
+    type: bool
+    default: false
+  idle:
+    description: With O(background), the units of each package that its installation must neither enable nor start.
+    type: dict
+    default: {}
 """
 
 EXAMPLES = r"""
@@ -56,42 +49,44 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-begun:
-  description: The packages of O(ahead) that the host lacked.
-  returned: success
-  type: list
-  elements: str
 missing:
-  description: The packages of O(names) that were left to M(ansible.builtin.apt).
+  description: The packages of O(names) that the host lacked. Without O(background), M(ansible.builtin.apt) got them.
   returned: success
   type: list
   elements: str
+ansible_facts:
+  description: C(platform_packages) lists what was begun in the background and is installed. Later tasks skip those.
+  returned: without O(background)
+  type: dict
 """
 
 import os
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import Installation
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import Installation, missing
 
 
 def main() -> None:
-    batch = {"names": {"type": "list", "elements": "str", "required": True}, "idle": {"type": "dict", "default": {}}}
     module = AnsibleModule(
         argument_spec={
-            "names": {"type": "list", "elements": "str", "default": []},
+            "names": {"type": "list", "elements": "str", "required": True},
             "cache_valid_time": {"type": "int", "default": 86400},
-            "ahead": {"type": "list", "elements": "dict", "default": [], "options": batch},
+            "background": {"type": "bool", "default": False},
+            "idle": {"type": "dict", "default": {}},
         },
         supports_check_mode=True,
     )
-    installation = Installation()
+    installation, names = Installation(), module.params["names"]
     try:
-        begun = [] if module.check_mode else installation.begin(module.params["ahead"], os.environ)
-        missing = installation.wait_for(module.params["names"]) if module.params["names"] else []
+        if module.params["background"]:
+            idle = module.params["idle"]
+            begun = missing(names) if module.check_mode else installation.begin(names, idle, os.environ)
+            module.exit_json(changed=bool(begun), missing=begun)
+        facts = {"platform_packages": installation.wait()}
+        module.exit_json(changed=False, missing=missing(names), ansible_facts=facts)
     except OSError as error:
         module.fail_json(msg=f"packages: {error}")
-    module.exit_json(changed=bool(begun), begun=begun, missing=missing)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Begins the installation of a new host's packages, which goes on in the background. Each role waits for its own.
+# Begins to install what the members of a new host need. That goes on in the background, and the roles wait for it.
 - name: Begin the installation
   block:
     - name: Prepare the sources of packages
@@ -10,9 +10,7 @@
       ansible.builtin.include_role: {name: novacorrente.platform.docker, tasks_from: find.yml, rolespec_validate: false}
 
     - name: Begin to install the packages
-      novacorrente.platform.rollout_run:
-        do: install_ahead
-        roles: [host, docker, registry, tls, prometheus, logstore, backup]
+      novacorrente.platform.rollout_run: {do: install_ahead, roles: [host, docker, registry]}
       register: __host_ahead
   rescue:
     # The roles repeat these steps, and report the failure.

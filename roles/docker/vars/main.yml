@@ -40,4 +40,3 @@ __docker_logins: >-
 __docker_installs:
   names: "{{ [] if __docker_is_ce else __docker_missing }}"
   idle: {docker.io: [docker.service, docker.socket]}
-  first: true

@@ -10,4 +10,3 @@ __registry_user: "{{ 'root' if ansible_check_mode and __registry_installed is ch
 __registry_installs:
   names: "{{ ['docker-registry'] if 'registry' in group_names else [] }}"
   idle: {docker-registry: [docker-registry.service]}
-  first: true

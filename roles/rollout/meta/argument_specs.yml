@@ -61,7 +61,9 @@ argument_specs:
         type: bool
         default: true
       rollout_parallel:
-        description: Whether applications with the same C(order) are updated at the same time, each on another host. A canary is always alone.
+        description: >-
+          Whether applications with the same C(order) are updated at the same time, each on another host, and whether
+          new tiers start together. A canary is always alone.
         type: bool
         default: true
       rollout_reports:

@@ -16,7 +16,7 @@ HOST = "killed1"
 # The lab's image has these, and a new server does not.
 INSTALLED = "docker.io docker-registry nftables"
 POINTS = {
-    "packages": "grep -qs Unpacking /run/platform-packages/0.log",
+    "packages": "grep -qs Unpacking /run/platform-packages/apt.log",
     "start": "ls /srv/platform/web/current",
     "monitoring": "ls /etc/prometheus/platform/prometheus.yml",
 }
@@ -33,6 +33,18 @@ def listening():
     return {each.rpartition(":")[2] for each in sockets if not each.startswith("127.")}
 
 
+def kill_at(project, condition):
+    """Deploys until a command succeeds on the host."""
+    place = {"cwd": project.machine.project, "env": {**project.machine.variables(), **COMMAND}}
+    quiet = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
+    with subprocess.Popen(DEPLOY, start_new_session=True, **place, **quiet) as running:
+        try:
+            on_host(f"timeout 240 sh -c 'until {condition} 2>/dev/null; do sleep 0.1; done'")
+            assert running.poll() is None
+        finally:
+            os.killpg(running.pid, signal.SIGKILL)
+
+
 @pytest.mark.parametrize("point", POINTS)
 def test_the_next_deployment_finishes_it(point):
     with user_project.project("killed", 1, names={HOST: 243}) as project:
@@ -40,20 +52,13 @@ def test_the_next_deployment_finishes_it(point):
         if point == "packages":
             on_host(f"DEBIAN_FRONTEND=noninteractive apt-get purge --yes {INSTALLED}")
         project.init([address], "go-httpbin:2.18.3", port=8080, app="web")
-        place = {"cwd": project.machine.project, "env": {**project.machine.variables(), **COMMAND}}
-        quiet = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL, "stderr": subprocess.DEVNULL}
-        with subprocess.Popen(DEPLOY, start_new_session=True, **place, **quiet) as first:
-            try:
-                on_host(f"timeout 240 sh -c 'until {POINTS[point]} 2>/dev/null; do sleep 0.1; done'")
-                assert first.poll() is None
-            finally:
-                os.killpg(first.pid, signal.SIGKILL)
+        kill_at(project, POINTS[point])
         if point == "packages":
             # The installation goes on, and starts nothing while there is no firewall.
-            on_host("flock --shared /run/platform-packages/0.names true")
+            on_host("flock --shared /run/platform-packages/wanted true")
             assert on_host(f"dpkg-query --show --showformat '${{db:Status-Status}} ' {INSTALLED}") == "installed " * 3
             assert listening() == {"22"}
-            on_host("timeout 120 sh -c 'until grep -qs Unpacking /run/platform-packages/1.log; do sleep 0.1; done'")
+            kill_at(project, "grep -qs Unpacking.prometheus /run/platform-packages/apt.log")
             lab_hosts.cut_power([HOST])
             lab_hosts.docker("start", f"{support.LAB}-{HOST}")
             support.wait_for("SSH", lambda: "22" in listening(), 60)

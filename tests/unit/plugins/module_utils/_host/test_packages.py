@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The order and the locks of a background installation. Two scripts stand in for apt and dpkg."""
+"""The presets and the lock of a background installation. Two scripts stand in for apt and dpkg."""
 
 import os
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import Installation
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.packages import batches
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import Installation, missing
 
 # Each package waits for a file of its name in `go`.
 APT = """#!/bin/sh
@@ -18,10 +17,6 @@ for name; do
   echo "installed $name" >>{home}/status
 done
 """
-DECLARED = [
-    {"names": ["later", "base"], "idle": {"later": ["later.service"]}},
-    {"names": ["base", "there"], "idle": {"there": ["there.service"]}, "first": True},
-]
 
 
 @pytest.fixture
@@ -35,22 +30,20 @@ def installation(tmp_path, monkeypatch):
     return Installation(str(tmp_path))
 
 
-def test_a_role_waits_only_for_its_own_batch(installation, tmp_path):
-    assert installation.begin(batches(DECLARED), os.environ) == ["base", "later"]
-    (tmp_path / "go/base").touch()
-    assert installation.wait_for(["base", "there"]) == []
-    assert [batch.is_running() for batch in installation.batches()] == [False, True]
-    assert installation.begin(batches(DECLARED), os.environ) == []
+def test_it_installs_only_what_is_missing_and_keeps_its_units_idle(installation, tmp_path):
+    assert installation.wait() == []
+    idle = {"later": ["later.service"], "there": ["there.service"]}
+    assert installation.begin(["there", "later"], idle, os.environ) == ["later"]
+    assert missing(["there", "later", "there=1.2"]) == ["later", "there=1.2"]
     (tmp_path / "go/later").touch()
-    assert installation.wait_for(["later"]) == []
-    assert set((tmp_path / "presets").read_text().splitlines()) == {"disable later.service"}
-    assert list(installation.presets.iterdir()) == []
+    assert installation.wait() == ["later", "there"]
+    assert (tmp_path / "presets").read_text() == "disable later.service\n" and not installation.presets.exists()
+    assert installation.begin(["later"], idle, os.environ) == []
 
 
-def test_what_failed_is_left_to_the_role_when_apt_is_free(installation, tmp_path):
+def test_what_failed_is_left_to_the_role_and_another_installation_can_follow(installation, tmp_path):
     for name in ("broken", "later"):
         (tmp_path / "go" / name).touch()
-    installation.begin(batches([{"names": ["broken"], "first": True}, {"names": ["later"]}]), os.environ)
-    assert installation.wait_for(["broken", "there=1.2"]) == ["broken", "there=1.2"]
-    assert not any(batch.is_running() for batch in installation.batches())
-    assert installation.wait_for(["later"]) == []
+    installation.begin(["broken"], {}, os.environ)
+    assert installation.begin(["later"], {}, os.environ) == ["later"]
+    assert installation.wait() == ["later"]
