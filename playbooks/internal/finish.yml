@@ -16,21 +16,19 @@
     - name: Report the certificates that are missing or were not renewed
       ansible.builtin.import_tasks: ../../roles/tls/tasks/report.yml
 
-    - name: Go on with the first deployment
-      when: lookup('novacorrente.platform.rollout', 'is_first')
-      block:
-        - name: Say that the site is live
-          novacorrente.platform.rollout_run: {do: live}
-          run_once: true
-          when: lookup('novacorrente.platform.rollout', 'succeeded')
-
-        - name: Provide monitoring
-          ansible.builtin.include_tasks: tasks/monitoring.yml
+    - name: Say that the site is live
+      novacorrente.platform.rollout_run: {do: live}
+      run_once: true
+      when: lookup('novacorrente.platform.rollout', 'is_first') and lookup('novacorrente.platform.rollout', 'succeeded')
 
     - name: Provide the backup agent for volumes
       ansible.builtin.import_tasks: tasks/service.yml
       vars: {service: volume_backup}
       when: inventory_hostname in lookup('novacorrente.platform.hosts', 'names', role='novacorrente.platform.volume_backup')
+
+    - name: Provide monitoring in the first deployment
+      ansible.builtin.include_tasks: tasks/monitoring.yml
+      when: lookup('novacorrente.platform.rollout', 'is_first')
 
     - name: Provide the backups
       ansible.builtin.import_tasks: tasks/service.yml

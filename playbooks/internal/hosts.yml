@@ -73,16 +73,15 @@
       vars: {service: registry}
       when: "'registry' in group_names"
 
-    # Not earlier, because the steps above would get less of the processor. The roles repeat what fails.
-    - name: Begin to install the packages of monitoring and backups
-      novacorrente.platform.rollout_run: {do: install_ahead, roles: [tls, prometheus, logstore, backup]}
-      when: __host_ahead is defined
-      failed_when: false
-
     # Rollouts use it, so only the first deployment provides it after the members (finish.yml).
     - name: Provide monitoring
-      ansible.builtin.include_tasks: tasks/monitoring.yml
       when: not (__is_site | default(false) and lookup('novacorrente.platform.rollout', 'is_first'))
+      block:
+        - name: Install its packages in one call on a new host
+          ansible.builtin.import_tasks: tasks/packages_rest.yml
+
+        - name: Provide its services
+          ansible.builtin.include_tasks: tasks/monitoring.yml
 
 - name: Check what no fingerprint covers
   hosts: "{{ lookup('novacorrente.platform.rollout', 'with_standby', hosts=query('ansible.builtin.inventory_hostnames', 'registry,backup'))

@@ -20,6 +20,10 @@
       novacorrente.platform.rollout_run: {do: stage_first}
       run_once: true
 
+    # Staging needs all processors. The gates that follow mostly wait.
+    - name: Install the other packages while the members start
+      ansible.builtin.import_tasks: tasks/packages_rest.yml
+
 - name: Prepare the members
   hosts: "{{ lookup('novacorrente.platform.rollout', 'staging') }}"
   gather_facts: false

@@ -19,7 +19,7 @@ from .maintenance import ENVIRONMENT, KEEP, UNFINISHED
 # A reboot ends the installation, and empties this directory.
 RUN = "/run"
 # The arguments are a file of presets, and apt's command.
-SCRIPT = 'presets=$1; shift; "$@"; rm -f "$presets"'
+SCRIPT = 'presets=$1; shift; nice -n 19 "$@"; rm -f "$presets"'
 APT = ("apt-get", "install", "--yes", "--quiet", "--no-install-recommends", "--no-remove", "--no-upgrade")
 OPTIONS = ("DPkg::Lock::Timeout=120", "Dpkg::Use-Pty=0", *(f"Dpkg::Options::={option}" for option in KEEP))
 
