@@ -149,7 +149,8 @@ class Resolver:
     def with_presets(self, values: dict[str, t.Any], view: HostView) -> dict[str, t.Any]:
         """The entries of presets in place of their variables, so that those count for one application only."""
         inventory = self.app_view(view.raw)
-        if not inventory.presets:
+        # The user's own entries may name an image that is not locked yet.
+        if not inventory.presets or values.get("platform_apps") is fingerprints.UNKNOWN:
             return values
         entries = dict(values.get("platform_apps") or {})
         for name in inventory.presets.keys() & view.tiers.keys():

@@ -53,3 +53,10 @@ def test_only_the_application_is_changed(changed_by, files, expected):
 
 def test_a_setting_of_the_catalog_changes_all_parts(changed_by):
     assert changed_by({OWN: {"api_memory_mib": 900}}) >= {SYSTEM, "edge", "api"}
+
+
+def test_an_entry_whose_image_is_not_locked_yet_leaves_no_fingerprint(tmp_path):
+    path = deployable(tmp_path)
+    entry = {"image": "{{ platform_images.later }}", "hosts": "ops"}
+    write_files(path, {OWN: {"platform_apps": {"own": entry}}})
+    assert System(path).fingerprints() == {}
