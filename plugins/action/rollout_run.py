@@ -148,11 +148,11 @@ class ActionModule(RolloutAction):
         record.add(self.host, unchanged=vars(unchanged))
         return {"systems": unchanged.systems, "tiers": unchanged.tiers, "services": unchanged.services}
 
-    def do_install_ahead(self, roles: t.Sequence[str]) -> Result:
-        """Begins to install the packages that these roles declare for this host, each in `__<role>_installs`."""
+    def do_install_ahead(self, roles: t.Sequence[str], listed: str) -> Result:
+        """Begins to install the packages that these roles declare for this host, each in `__<role>_<listed>`."""
         names, idle = [], {}
         for role in roles:
-            declared = self.inputs.role(role).value(f"__{role}_installs")
+            declared = self.inputs.role(role).value(f"__{role}_{listed}")
             names += declared["names"]
             idle.update(declared.get("idle", {}))
         return self.action("packages", names=names, idle=idle, background=True)

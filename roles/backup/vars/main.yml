@@ -197,6 +197,6 @@ __backup_escrow_checksum: >-
 __backup_escrow_due: "{{ groups['backup'] | map('extract', hostvars, ['__backup_escrow_found', 'rc']) | select('defined') | select | list | length > 0 }}"
 __backup_escrow_local: "{{ platform_pki_dir }}/escrow-{{ (__backup_escrow | hash('sha256'))[:16] }}.age"
 
-__backup_installs:
+__backup_later_packages:
   names: "{{ __backup_packages if 'backup' in group_names else [] }}"
   idle: {restic-rest-server: [restic-rest-server.service]}

@@ -37,6 +37,6 @@ __docker_logins: >-
   {{ ({platform_registry: {'username': platform_registry_username, 'password': platform_registry_password}} if platform_registry else {})
      | combine(docker_registry_logins) }}
 # The repository of docker-ce is added later.
-__docker_installs:
+__docker_first_packages:
   names: "{{ [] if __docker_is_ce else __docker_missing }}"
   idle: {docker.io: [docker.service, docker.socket]}

@@ -138,4 +138,4 @@ __host_audit_exceptions:
   - {check: "ssh-audit ecdsa-sha2-nistp256", reason: Clients that know only this key of the host would be locked out.}
 
 __host_units: "{{ ['platform-firewall.service'] + ([] if __host_is_container else ['chrony.service']) }}"
-__host_installs: {names: "{{ __host_packages }}"}
+__host_first_packages: {names: "{{ __host_packages }}"}

@@ -158,12 +158,16 @@ __prometheus_confined: |-
   UMask=0027
   TasksMax=512
 
+# With this, the exporter can be set up while the other packages are still being installed.
+__prometheus_first_packages:
+  names: "{{ ['prometheus-node-exporter'] if groups['prometheus'] | default([]) else [] }}"
+  idle: {prometheus-node-exporter: [prometheus-node-exporter.service]}
 __prometheus_own_packages: >-
   {{ (__prometheus_missing_exporters if groups['prometheus'] | default([]) else [])
      + (__prometheus_packages + (['haproxy'] if platform_dashboards | bool else [])
         if 'prometheus' in group_names else []) }}
 # Each has a service of its own name.
-__prometheus_installs:
+__prometheus_later_packages:
   names: "{{ __prometheus_own_packages }}"
   idle: >-
     {{ dict(__prometheus_own_packages

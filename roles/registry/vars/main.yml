@@ -7,6 +7,6 @@ __registry_port: "{{ platform_registry | split(':') | last }}"
 __registry_reload: [/bin/sh, -c, systemctl daemon-reload && systemctl try-restart docker-registry.service]
 # The package's user. A dry run on a bare host does not have it.
 __registry_user: "{{ 'root' if ansible_check_mode and __registry_installed is changed else 'docker-registry' }}"
-__registry_installs:
+__registry_first_packages:
   names: "{{ ['docker-registry'] if 'registry' in group_names else [] }}"
   idle: {docker-registry: [docker-registry.service]}

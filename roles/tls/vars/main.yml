@@ -50,5 +50,5 @@ __tls_phases:
   trust: "Phase 1 of 3: all hosts and clients learn to trust the new CA beside the old one, which still issues."
   leaves: "Phase 2 of 3: the new CA issues all certificates; both are trusted."
   forget: "Phase 3 of 3: the old CA is no longer trusted."
-__tls_installs:
+__tls_later_packages:
   names: "{{ __tls_acme_packages if tls_acme_directory | default('') and __tls_orders else [] }}"

@@ -58,7 +58,7 @@ def test_the_next_deployment_finishes_it(point):
             on_host("flock --shared /run/platform-packages/wanted true")
             assert on_host(f"dpkg-query --show --showformat '${{db:Status-Status}} ' {INSTALLED}") == "installed " * 3
             assert listening() == {"22"}
-            kill_at(project, "grep -qs Unpacking.prometheus /run/platform-packages/apt.log")
+            kill_at(project, "grep -qs Unpacking.promtool /run/platform-packages/apt.log")
             lab_hosts.cut_power([HOST])
             lab_hosts.docker("start", f"{support.LAB}-{HOST}")
             support.wait_for("SSH", lambda: "22" in listening(), 60)
