@@ -970,6 +970,8 @@ releases:
         - corrente status and status.yml - an application whose routes answer with
           a server error, or that fails its ``health`` check, is no longer shown as
           healthy.
+        - host - the services of newly installed packages no longer start with their
+          default settings on a new host.
         - host - with systemd 259 and newer, the first client of an idle service is
           no longer reset.
         - images - a build no longer fails with a KeyError if ``docker save`` omits
@@ -988,6 +990,9 @@ releases:
         - plan.yml - a member that could not be prepared is no longer reported as
           a host that did not answer. After the name of an application has been changed
           by hand, the refusal names ``corrente rename``.
+        - postgresql - the restart of a drained member could make the primary restart
+          too, so that writes failed for some seconds. A drain now also fails if the
+          member's router or its primary server does not answer.
         - prometheus - the entry page shows a rollout's summary line by line, and
           no longer cuts it within a word or a hash.
         - rebuild - data that were set aside were deleted if their directory's name
@@ -996,6 +1001,7 @@ releases:
           backups are checked before anything stops.
         - restore - after a failure, the applications stay held if the record of half-replaced
           stores cannot be read.
+        - restore - pods were not stopped while the first host of ``ops`` was off.
         - restore, rollback_with_data - the time, the repositories, the backup's content,
           the logins, the space and the safety copy are checked while the applications
           serve. A refusal no longer shows visitors the maintenance page.
@@ -1029,6 +1035,8 @@ releases:
           or an image of the platform with an equal reference stays as it is.
         - validate - a change that would close the address that visitors use is refused
           (``SITE_ADDRESS_CLOSED``, ``VIP_CHANGED``).
+        - validation - no longer crashes if a project with presets has an entry whose
+          image is not locked yet.
       major_changes:
         - api, worker, scheduler, applier - the roles are presets of ``platform_apps``,
           and are no longer deprecated.
@@ -1052,6 +1060,9 @@ releases:
           address, the hosts that keep the CA, the idle mode, and the risks and outages
           of single members from the hosts. Validation names the written settings
           that are in the way on three or more hosts (``SETTING_SUPERSEDED``).'
+        - api, worker - ``api_kubernetes`` and ``worker_kubernetes`` move them to
+          a cluster. ``inventories/kubernetes.yml`` does that for ``inventories/prod``,
+          with autoscaling. ``make demo-kubernetes`` shows it.
         - app - ``copies.keep`` also takes ``command``, ``entrypoint``, ``before_deploy``
           and ``mask``.
         - app - ``files`` takes a file of the controller by ``src``, and ``scratch_mib``
@@ -1070,10 +1081,18 @@ releases:
         - app - the keys ``smoke_test``, ``after_deploy``, ``before_rollback`` and
           ``after_restore`` run a command.
         - app - with ``drain_first`` a worker finishes its job before a host's maintenance.
+        - app_kubernetes - ``smoke_test``, ``after_deploy``, ``before_rollback``,
+          ``after_restore``, ``health_command`` and ``metrics_port`` work on Kubernetes.
+          ``kubernetes.health`` sets the path of the liveness and readiness probes.
+        - app_kubernetes - if a cluster leaves ``platform_kubernetes`` while it has
+          applications, the deployment removes them from it. They used to stay.
+        - app_kubernetes - other applications can have one on Kubernetes in ``uses``.
         - applications - ``before_deploy`` does not run again for members that only
           catch up with the others.
         - backup - further hosts of the group are standbys, which take over while
           the first host is off.
+        - builds on a server - with overlay2 that server no longer downloads and unpacks
+          the image that it has built.
         - corrente - ``deploy``, ``plan`` and ``doctor`` have the option ``--json``.
         - corrente - ``logs`` hides credentials in a CI job.
         - corrente - ``move`` and ``recover`` accept any login with sudo, such as
@@ -1120,8 +1139,10 @@ releases:
           in any script.
         - edge - one host gets a ``platform_vip`` and further hosts by a reload. The
           edge restarts once at the upgrade.
+        - edge - the WAF takes less time for a request with a body and without cookies.
         - edge - with ``platform_derive_settings``, several hosts can serve on their
           own addresses, without a shared one.
+        - files - the option ``before`` writes further trees in the same execution.
         - frontend - a new preset serves the example's dashboard, so that its release
           does not restart the edge.
         - healing - the alert ``MemberBehind`` names an application that has missed
@@ -1139,6 +1160,8 @@ releases:
           one, and no longer appears with ``mongodb_version`` 7.0.
         - platform-backup - ``password TIER`` prints the password of that repository,
           for restic's own commands.
+        - postgresql_drain - with the option ``root`` it moves the primary's Patroni
+          off the member's etcd.
         - probe - it asks the address that ``platform_domain`` resolves to, if that
           is one of the edge.
         - probe - it starts before the set-up of the hosts changes, so it sees what
@@ -1148,6 +1171,8 @@ releases:
           changes that its ``.dockerignore`` does not exclude.
         - registry - further hosts of the group run standbys that copy each other's
           images. Image names do not change.
+        - release - with overlay2 it reads an image's assets, ``passwd`` and ``group``
+          from the layers, without a container.
         - restore, rollback_with_data, rebuild, disaster_recovery - the option ``restore_check=false``
           skips the check of the backup that now comes before the applications stop.
         - restore_beside - starts stateful services on their restored volumes, and
@@ -1165,6 +1190,9 @@ releases:
           accept.
         - site.yml - deploys in a single task if the hosts are set up and only releases
           of applications differ.
+        - site.yml - the first deployment of one host takes half the time. Packages
+          are installed in the background, independent stores start together, and
+          monitoring is set up after the site, whose start the run announces.
         - 'site.yml - with ``platform_make_missing: true`` it creates the secrets
           that the inventory lacks, builds and locks the images, and deploys them
           in the same run. It never replaces a secret. It stops before it writes anything
@@ -1181,6 +1209,7 @@ releases:
         - update.yml - follows build numbers and base versions in a tag's suffix,
           and dated releases. It names each newer line of versions outside the policy,
           also with the policy ``digest``.
+        - validate - files that cannot fit into a Secret of Kubernetes are refused.
         - validate - the error ``VARIABLE_PLACEHOLDER`` names each variable whose
           value is still ``change-me``, before any host is contacted. If you mean
           that value, add the code to ``platform_accept_risks``.
@@ -1216,6 +1245,9 @@ releases:
       - check-before-stopping.yml
       - copies-and-saved-data.yml
       - derived-settings.yml
+      - example-on-kubernetes.yml
+      - first-deployment.yml
+      - image-layers.yml
       - imports-and-tags.yml
       - make-missing.yml
       - molecule-and-lab.yml
@@ -1239,6 +1271,12 @@ releases:
         namespace: ''
       - description: Create, start or remove the hosts of a lab.
         name: lab_hosts
+        namespace: ''
+      - description: Install packages, or begin to install them in the background.
+        name: packages
+        namespace: ''
+      - description: Make the private CA on the controller.
+        name: private_ca
         namespace: ''
       - description: Take the platform off a host.
         name: removal

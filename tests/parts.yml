@@ -102,7 +102,7 @@ servers-backup:
 servers-postgresql:
   run: tools/check-servers -n 2 tests/integration/roles/postgresql
   lane: beside
-  minutes: 5
+  minutes: 7
   paths: [roles/postgresql, "plugins/*/_postgresql", images/postgresql, tests/standins]
 servers-roles:
   run: tools/check-servers -n 2 --ignore-glob='*/roles/*/*' tests/integration/roles
@@ -252,11 +252,11 @@ kubernetes:
 autoscaling:
   run: pytest tests/e2e/autoscaling/test_example.py
   lane: alone
-  minutes: 28
+  minutes: 18
   rare: true
   paths: [inventories/kubernetes.yml, roles/api, roles/worker, roles/app_kubernetes, "plugins/*/_kubernetes"]
 pods:
   run: pytest tests/e2e/autoscaling/test_pods.py
   lane: alone
-  minutes: 24
+  minutes: 13
   rare: true

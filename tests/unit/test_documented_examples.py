@@ -57,7 +57,7 @@ def test_only_the_installation_with_ansible_names_its_programs():
     """pipx puts only `corrente` on the path. Some pages are for a clone, where `make setup` adds them."""
     pages = [page for page in PAGES if page.parent.name != "playbooks"]
     naming = [page.name for page in pages if re.search(r"ansible-(playbook|galaxy|doc) ", page.read_text())]
-    for_a_clone = ["README.md", "README.pt-BR.md", "whole-system.md", "whole-system.pt-BR.md"]
+    for_a_clone = ["README.md", "README.pt-BR.md", "whole-system.md", "whole-system.pt-BR.md", "kubernetes.md"]
     assert sorted(naming) == sorted([*for_a_clone, "install.md"])
 
 

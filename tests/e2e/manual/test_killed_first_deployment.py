@@ -65,8 +65,7 @@ def test_the_next_deployment_finishes_it(point):
         assert "Deployed." in project.run(*DEPLOY, **COMMAND).text
         assert project.ask(address, "/get")[0] == 200
         units = "docker prometheus platform-exporter platform-firewall restic-rest-server platform-backup-ledger.timer"
-        assert on_host(f"systemctl is-active {units}; systemctl is-enabled {units}").split() == (
-            ["active"] * 6 + ["enabled"] * 6
-        )
+        states = on_host(f"systemctl is-active {units}; systemctl is-enabled {units}").split()
+        assert states == ["active"] * 6 + ["enabled"] * 6
         assert on_host("dpkg --audit") == "" and "9100" not in listening()
         assert "Nothing to change" in project.run(*DEPLOY, **COMMAND).text

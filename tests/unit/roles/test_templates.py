@@ -233,7 +233,8 @@ def test_without_backups_nobody_is_warned_of_them(tmp_path: pathlib.Path) -> Non
 
 
 def host_task(name: str) -> dict[str, t.Any]:
-    tasks = LOADER.load_from_file(str(REPOSITORY / "roles/host/tasks/main.yml"), trusted_as_template=True)
+    files = [str(REPOSITORY / f"roles/host/tasks/{file}.yml") for file in ("sources", "main")]
+    tasks = [task for file in files for task in LOADER.load_from_file(file, trusted_as_template=True)]
     return next(dict(task) for task in tasks if task["name"] == name)
 
 
@@ -387,6 +388,6 @@ def test_a_host_tells_that_dpkg_was_interrupted(tmp_path: pathlib.Path, status: 
     script = render("host", "etc/ansible/facts.d/platform.fact", "files", platform_root=str(tmp_path)).replace("/var/lib/dpkg/updates", str(tmp_path))
     told = json.loads(subprocess.run(["sh", "-c", script], check=True, capture_output=True, env={"PATH": f"{tmp_path}:/usr/bin:/bin"}).stdout)
     assert (told["dpkg_interrupted"], "tzdata" in told["packages"]) == (interrupted, status == "installed")
-    finishes = f"{{{{ {host_task('Finish what dpkg was interrupted in')['when']} }}}}"
+    finishes = f"{{{{ {' and '.join(host_task('Finish what dpkg was interrupted in')['when'])} }}}}"
     assert evaluate("host", finishes, ansible_facts={"ansible_local": {"platform": told}}, __host_packages=["sudo"]) == interrupted
     assert evaluate("host", finishes, ansible_facts={"ansible_local": {}}, __host_packages=["sudo"]), "a host that lost power in its first run"

@@ -68,7 +68,7 @@ def gate(member: Member) -> Calls:
     if step.reloads or (step.phase == PREFLIGHT and not others(member)):
         options.pop("through", None)
     # A new edge runs our own servers, and nobody uses it yet. Its applications are watched for the usual time.
-    if step.phase == FINAL and is_new(member.context.run.plan["tiers"][member.tier]):
+    if step.phase == FINAL and is_new(member.context.run.plan["tiers"].get(member.tier, {})):
         options["interval"] = min(float(options["interval"]), NEW_INTERVAL)
     result: Values = {}
     # No member has to be spared for a reload.

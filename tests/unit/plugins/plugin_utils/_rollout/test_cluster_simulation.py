@@ -130,7 +130,9 @@ def two_at_once(planned):
     def faulty(*given):
         rounds = planned(*given)
         first = next(number for number, (turn,) in enumerate(rounds) if turn.members)
-        rounds[first : first + 2] = [[*rounds[first], *rounds[first + 1]]]
+        (one,), (other,) = rounds[first : first + 2]
+        both = {"hosts": [*one.hosts, *other.hosts], "members": {**one.members, **other.members}}
+        rounds[first : first + 2] = [[dataclasses.replace(one, **both)]]
         return rounds
 
     return faulty
