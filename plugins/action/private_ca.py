@@ -47,7 +47,7 @@ class ActionModule(ActionBase):
         result = super().run(tmp, task_vars)
         _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         if os.path.exists(args["ca_certificate"]):
-            return {**result, "changed": False}
+            return {**result, "changed": False, "made": False}
         if not 0 < len(args["common_name"].encode()) <= LONGEST_NAME:
             name = args["common_name"]
             raise AnsibleActionFail(f"private_ca: common_name is {name!r}. Accepted are 1 to {LONGEST_NAME} bytes.")
@@ -58,4 +58,4 @@ class ActionModule(ActionBase):
             raise AnsibleActionFail(f"private_ca: {error}") from error
         except OSError as error:
             raise AnsibleActionFail(f"private_ca: {error.filename or ''}: {error.strerror}.") from error
-        return {**result, "changed": True}
+        return {**result, "changed": True, "made": True}

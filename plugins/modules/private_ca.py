@@ -61,4 +61,9 @@ EXAMPLES = r"""
   no_log: true
 """
 
-RETURN = r""" # """
+RETURN = r"""
+made:
+  description: Whether the CA was made, or in check mode would be.
+  returned: success
+  type: bool
+"""
