@@ -93,9 +93,7 @@ def test_an_inventory_without_hosts_is_an_error(tmp_path, playbook, hosts):
     assert code != 0 and "is missing, has no hosts or cannot be parsed" in output, output
 
 
-@pytest.mark.parametrize(
-    ("hosts", "apps", "told"), [(1001, 0, "has 1001 hosts. Accepted are at most 1000"), (1, 201, "Accepted is a dictionary of at most 200")]
-)
+@pytest.mark.parametrize(("hosts", "apps", "told"), [(1001, 0, "has 1001 hosts. Accepted are at most 1000"), (1, 201, "accepted: a dictionary of at most 200")])
 def test_more_than_the_limits_is_refused(tmp_path, hosts, apps, told):
     variables = {"platform_apps": {f"app{number}": {} for number in range(apps)}}
     write_files(tmp_path, {"hosts.json": {"all": {"hosts": {f"h{number}": {} for number in range(hosts)}, "vars": variables}}})

@@ -154,7 +154,10 @@ class Resolver:
             return values
         entries = dict(values.get("platform_apps") or {})
         for name in inventory.presets.keys() & view.tiers.keys():
-            entries[name] = plain(inventory.application(name, KEYS))
+            try:
+                entries[name] = plain(inventory.application(name, KEYS))
+            except Exception:  # a wrong variable has its own finding
+                return {**values, "platform_apps": fingerprints.UNKNOWN}
         own = {option for name in inventory.presets for option in self.roles[name].options}
         found = {name: value for name, value in values.items() if name not in own}
         return {**found, "platform_apps": dict(sorted(entries.items()))}

@@ -64,7 +64,7 @@ def test_where_a_host_cannot_tell_what_it_waits_for_nothing_is_begun_and_the_run
 
 
 def test_package_lists_are_fetched_where_there_are_none_in_a_dry_run_too(tmp_path: pathlib.Path) -> None:
-    text = (REPOSITORY / "roles/host/tasks/main.yml").read_text(encoding="utf-8")
+    text = (REPOSITORY / "roles/host/tasks/sources.yml").read_text(encoding="utf-8")
     tasks = [task for task in yaml.safe_load(text) if "apt-get" in json.dumps(task)]
     hosts = {name: {**HERE, "lists": f"{tmp_path}/{name}"} for name in ("fresh", "used")}
     program = f'#!/bin/sh\necho "$*" >> {tmp_path}/calls\n'
