@@ -54,8 +54,7 @@ class ActionModule(CachedModuleAction):
         if not due:
             return {**result, "changed": False, "changed_paths": [], "reactions": [], "diff": []}
         args = {**due[-1], "before": due[:-1]}
-        result.update(self._execute_module(module_name="novacorrente.platform.files", module_args=args, task_vars=task_vars))
-        return result
+        return {**result, **self._execute_module("novacorrente.platform.files", args, task_vars=task_vars)}
 
     def _render(self, args: dict[str, t.Any], valid: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """The module's options for one tree."""

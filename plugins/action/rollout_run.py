@@ -155,7 +155,8 @@ class ActionModule(RolloutAction):
             declared = self.inputs.role(role).value(f"__{role}_{listed}")
             names += declared["names"]
             idle.update(declared.get("idle", {}))
-        return self.action("packages", names=names, idle=idle, background=True)
+        seconds = int(self.inputs.role("host").value("host_apt_cache_hours")) * 3600
+        return self.action("packages", names=names, idle=idle, background=True, cache_valid_time=seconds)
 
     def do_live(self) -> Result:
         """In the first deployment, which has more to do."""

@@ -60,11 +60,13 @@ ansible_facts:
   type: dict
 """
 
-import os
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import Installation, missing
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import (
+    Installation,
+    are_lists_older,
+    missing,
+)
 
 
 def main() -> None:
@@ -80,8 +82,8 @@ def main() -> None:
     installation, names = Installation(), module.params["names"]
     try:
         if module.params["background"]:
-            idle = module.params["idle"]
-            begun = missing(names) if module.check_mode else installation.begin(names, idle, os.environ)
+            idle, updates = module.params["idle"], are_lists_older(module.params["cache_valid_time"])
+            begun = missing(names) if module.check_mode else installation.begin(names, idle, updates)
             module.exit_json(changed=bool(begun), missing=begun)
         facts = {"platform_packages": installation.wait()}
         module.exit_json(changed=False, missing=missing(names), ansible_facts=facts)

@@ -4,7 +4,8 @@
 - name: Begin the installation
   block:
     - name: Prepare the sources of packages
-      ansible.builtin.include_role: {name: novacorrente.platform.host, tasks_from: sources.yml, rolespec_validate: false}
+      ansible.builtin.include_role:
+        {name: novacorrente.platform.host, tasks_from: sources.yml, rolespec_validate: false}
 
     - name: Find out which engine the host has
       ansible.builtin.include_role: {name: novacorrente.platform.docker, tasks_from: find.yml, rolespec_validate: false}

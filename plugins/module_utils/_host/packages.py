@@ -10,16 +10,21 @@ from __future__ import annotations
 
 import fcntl
 import glob
+import os
 import pathlib
 import subprocess
+import time
 import typing as t
 
-from .maintenance import ENVIRONMENT, KEEP, UNFINISHED
+from .maintenance import ENVIRONMENT, KEEP, LISTS, UNFINISHED
 
 # A reboot ends the installation, and empties this directory.
 RUN = "/run"
-# The arguments are a file of presets, and apt's command.
-SCRIPT = 'presets=$1; shift; nice -n 19 "$@"; rm -f "$presets"'
+# The arguments are a file of presets, whether to fetch the package lists, and apt's command.
+SCRIPT = """presets=$1 update=$2; shift 2
+{ [ "$update" = no ] || apt-get update --quiet; } && nice -n 19 "$@"
+rm -f "$presets"
+"""
 APT = ("apt-get", "install", "--yes", "--quiet", "--no-install-recommends", "--no-remove", "--no-upgrade")
 OPTIONS = ("DPkg::Lock::Timeout=120", "Dpkg::Use-Pty=0", *(f"Dpkg::Options::={option}" for option in KEEP))
 
@@ -40,6 +45,11 @@ def is_apt_ready() -> bool:
     return not audit.returncode and not audit.stdout
 
 
+def are_lists_older(seconds: float) -> bool:
+    fetched = max((os.stat(path).st_mtime for path in LISTS if os.path.exists(path)), default=0.0)
+    return time.time() - fetched > seconds
+
+
 class Installation:
     """One call of apt at a time. A file lists the packages that it was asked for, and is locked until it has ended."""
 
@@ -47,7 +57,7 @@ class Installation:
         self.file = pathlib.Path(run, "platform-packages", "wanted")
         self.presets = pathlib.Path(run, "systemd", "system-preset", "00-platform.preset")
 
-    def begin(self, names: list[str], idle: t.Mapping[str, list[str]], environment: t.Mapping[str, str]) -> list[str]:
+    def begin(self, names: list[str], idle: t.Mapping[str, list[str]], updates: bool = False) -> list[str]:
         """Returns the packages that are on their way. An installation that a killed run has begun ends first.
 
         ``idle`` has the units of a package that must not start yet. Its first installation obeys systemd's presets.
@@ -63,14 +73,14 @@ class Installation:
             self.presets.write_text("".join(lines), encoding="utf-8")
             apt = [*APT, *(f"--option={option}" for option in OPTIONS), "--", *lacking]
             subprocess.Popen(
-                ["/bin/sh", "-c", SCRIPT, "platform-packages", self.presets, *apt],
+                ["/bin/sh", "-c", SCRIPT, "platform-packages", self.presets, "yes" if updates else "no", *apt],
                 stdin=subprocess.DEVNULL,
                 stdout=log,
                 stderr=log,
                 pass_fds=[lock.fileno()],
                 start_new_session=True,
                 cwd="/",
-                env={**environment, **ENVIRONMENT},
+                env={**os.environ, **ENVIRONMENT},
             )
         return lacking
 

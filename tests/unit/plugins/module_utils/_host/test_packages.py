@@ -9,6 +9,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.packag
 
 # Each package waits for a file of its name in `go`.
 APT = """#!/bin/sh
+[ "$1" != update ] || exec touch {home}/go/updated
 while [ "$1" != -- ]; do shift; done; shift
 cat {home}/systemd/system-preset/* >>{home}/presets
 for name; do
@@ -33,17 +34,24 @@ def installation(tmp_path, monkeypatch):
 def test_it_installs_only_what_is_missing_and_keeps_its_units_idle(installation, tmp_path):
     assert installation.wait() == []
     idle = {"later": ["later.service"], "there": ["there.service"]}
-    assert installation.begin(["there", "later"], idle, os.environ) == ["later"]
+    assert installation.begin(["there", "later"], idle) == ["later"]
     assert missing(["there", "later", "there=1.2"]) == ["later", "there=1.2"]
     (tmp_path / "go/later").touch()
     assert installation.wait() == ["later", "there"]
     assert (tmp_path / "presets").read_text() == "disable later.service\n" and not installation.presets.exists()
-    assert installation.begin(["later"], idle, os.environ) == []
+    assert installation.begin(["later"], idle) == []
 
 
 def test_what_failed_is_left_to_the_role_and_another_installation_can_follow(installation, tmp_path):
     for name in ("broken", "later"):
         (tmp_path / "go" / name).touch()
-    installation.begin(["broken"], {}, os.environ)
-    assert installation.begin(["later"], {}, os.environ) == ["later"]
+    installation.begin(["broken"], {})
+    assert installation.begin(["later"], {}) == ["later"]
     assert installation.wait() == ["later"]
+
+
+@pytest.mark.parametrize("updates", [False, True])
+def test_old_package_lists_are_fetched_first(installation, tmp_path, updates):
+    (tmp_path / "go/later").touch()
+    installation.begin(["later"], {}, updates)
+    assert installation.wait() == ["later"] and (tmp_path / "go/updated").exists() == updates
