@@ -62,11 +62,8 @@ ansible_facts:
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import (
-    Installation,
-    are_lists_older,
-    missing,
-)
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.maintenance import are_lists_older
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.packages import Installation, missing
 
 
 def main() -> None:

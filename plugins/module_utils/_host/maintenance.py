@@ -58,6 +58,11 @@ def held_packages(preferences: str) -> list[str]:
     return list(dict.fromkeys(name for line in preferences.splitlines() if line.startswith("Package:") for name in line.split()[1:]))
 
 
+def are_lists_older(seconds: float) -> bool:
+    fetched = max((os.stat(path).st_mtime for path in LISTS if os.path.exists(path)), default=0.0)
+    return time.time() - fetched > seconds
+
+
 class Host:
     """The host, as far as its work goes."""
 
@@ -136,8 +141,7 @@ class Host:
         # What is to be finished has been downloaded by those that are there.
         if self.params["packages"] == "unfinished":
             return
-        fetched = max((os.stat(path).st_mtime for path in LISTS if os.path.exists(path)), default=0.0)
-        if self.upgrade_words() and time.time() - fetched > LISTS_AGE:
+        if self.upgrade_words() and are_lists_older(LISTS_AGE):
             self.run(self.apt("update"))
 
     def download(self) -> None:

@@ -13,10 +13,9 @@ import glob
 import os
 import pathlib
 import subprocess
-import time
 import typing as t
 
-from .maintenance import ENVIRONMENT, KEEP, LISTS, UNFINISHED
+from .maintenance import ENVIRONMENT, KEEP, UNFINISHED
 
 # A reboot ends the installation, and empties this directory.
 RUN = "/run"
@@ -30,7 +29,7 @@ OPTIONS = ("DPkg::Lock::Timeout=120", "Dpkg::Use-Pty=0", *(f"Dpkg::Options::={op
 
 
 def missing(names: t.Iterable[str]) -> list[str]:
-    """A name with a version or a pattern counts as missing, since only apt can judge it."""
+    """A name with a version or a pattern counts as missing, since only apt can resolve it."""
     words = ["dpkg-query", "--show", "--showformat", "${db:Status-Status} ${Package}\n"]
     lines = subprocess.run(words, capture_output=True, text=True, check=False).stdout.splitlines()
     installed = {line.split()[1] for line in lines if line.startswith("installed ")}
@@ -43,11 +42,6 @@ def is_apt_ready() -> bool:
         return False
     audit = subprocess.run(["dpkg", "--audit"], capture_output=True, check=False)
     return not audit.returncode and not audit.stdout
-
-
-def are_lists_older(seconds: float) -> bool:
-    fetched = max((os.stat(path).st_mtime for path in LISTS if os.path.exists(path)), default=0.0)
-    return time.time() - fetched > seconds
 
 
 class Installation:
