@@ -42,7 +42,7 @@
           novacorrente.platform.rollout_run: {do: watched}
       rescue:
         - name: Go on without the probe for now
-          ansible.builtin.set_fact: {}
+          ansible.builtin.debug: {msg: The probe has not started yet., verbosity: 1}
 
     # The plan decides what a host that does not answer means.
     - name: Let the hosts renew their certificates

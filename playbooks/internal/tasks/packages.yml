@@ -17,4 +17,4 @@
   rescue:
     # The roles repeat these steps, and report the failure.
     - name: Leave the packages to the roles
-      ansible.builtin.set_fact: {}
+      ansible.builtin.debug: {msg: The installation has not begun in the background., verbosity: 1}

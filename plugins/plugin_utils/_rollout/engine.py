@@ -213,6 +213,8 @@ class Engine:
 
     def stage_first(self, tiers: t.Sequence[str]) -> Flow[None]:
         """In the first deployment. Nothing is served yet, so a host pulls the images of two tiers at a time."""
+        # A recovery holds the applications until their data are back.
+        tiers = [tier for tier in tiers if tier not in self.run.record.unchanged.tiers]
         flows = []
         for host in self.hosts:
             waiting = iter(tiers)

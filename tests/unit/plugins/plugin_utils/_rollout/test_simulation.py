@@ -93,6 +93,16 @@ def test_a_rollback_that_its_test_found_unsafe_warns_and_goes_on():
     assert world.running() == {"older"} and "NOT safe. `corrente rollback --with-data`" in driven.warnings[0]
 
 
+def test_a_first_deployment_does_not_stage_an_application_that_a_recovery_holds():
+    world = simulation.World(simulation.catalog_of("two applications"), [])
+    platform, attempt = simulation.Platform(world.catalog, "new"), simulation.Attempt(world, 0)
+    platform.run.record.unchanged.tiers.append("web")
+    driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
+    attempt.drive(driven.stage_first(["web", "api"]), driven)
+    assert sorted((call.host, call.arguments["tier"]) for call in attempt.made) == [("a", "api"), ("b", "api")]
+    assert driven.run.record.staged == ["api"]
+
+
 @pytest.mark.parametrize("hosts", ["one host", "three hosts"])
 @pytest.mark.parametrize(("wanted", "outcome"), [("new", "succeeded"), (ERRS, "rolled_back")])
 def test_the_entry_page_learns_what_became_of_a_release(hosts, wanted, outcome):
