@@ -6,7 +6,10 @@ import pathlib
 import shutil
 import subprocess
 
-from harness import lab_hosts, support
+from harness import support
+
+# The hosts run today's image.
+IMAGES = ("minio", "keepalived", "redis", "haproxy", "neo4j", "mongodb", "api", "pipeline", "frontend")
 
 
 def check_out(commit: str) -> pathlib.Path:
@@ -18,13 +21,9 @@ def check_out(commit: str) -> pathlib.Path:
 
 
 def build_images(checkout: pathlib.Path) -> None:
-    """Build the release's layouts. Its tool takes the tags of today's images, which get them back afterwards."""
-    # In a folder of their own: the lab's inventory refers to the layouts of its images.
+    """Build the layouts of b96ef1f. Its images get tags and a folder of their own, and today's stay as they are."""
+    tool = checkout / "tools/images.py"
+    tool.write_text(tool.read_text().replace("{PREFIX}/", f"{{PREFIX}}/{checkout.name}-"))
     state = pathlib.Path(os.environ.get("LAB_STATE", "/var/lib/novacorrente-lab")) / "images" / checkout.name
-    tagged = lab_hosts.docker("images", "--format={{.ID}} {{.Repository}}:{{.Tag}}", f"{support.LAB}/*:*")
-    try:
-        tool, environment = [support.BIN / "python", "tools/images.py"], support.environment(LAB_STATE=str(state))
-        subprocess.run(tool, cwd=checkout, env=environment, check=True, timeout=3600)
-    finally:
-        for image in tagged.splitlines():
-            lab_hosts.docker("tag", *image.split())
+    environment = support.environment(LAB_STATE=str(state))
+    subprocess.run([support.BIN / "python", tool, *IMAGES], cwd=checkout, env=environment, check=True, timeout=3600)
