@@ -23,7 +23,7 @@ PAGES = [REPOSITORY / "docs/runbooks.md", *sorted(REPOSITORY.glob("docs/runbooks
 VALUES = {
     **dict.fromkeys(["host", "member"], "node1"),
     **dict.fromkeys(["application", "bucket", "collection", "database"], "web"),
-    **dict.fromkeys(["device", "mountpoint", "packs", "repository", "run", "target"], "any"),
+    **dict.fromkeys(["device", "directory", "gid", "mountpoint", "packs", "pid", "repository", "run", "target"], "any"),
     "address": "192.0.2.1",
     "name": "nightly",
     "platform_name": "platform-prod",
@@ -31,7 +31,7 @@ VALUES = {
     "time": runbook_text.EXAMPLE_TIME,
 }
 ON_THE_CONTROLLER = ("openssl", "ssh", "ssh-keygen")
-NAMES_OF_VENDORS = ("_ccnew", "pg_prepared_xacts")
+NAMES_OF_VENDORS = ("_ccnew",)
 
 
 def options_of(playbook):

@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.programs.commands import backup a
 from ansible_collections.novacorrente.platform.programs.commands import watch as platform_watch
 
 # Of the shell, or of every Debian system.
-BASIC = r"apt-get|awk|cat|cd|chown|cp|date|df|dmesg|du|export|grep|logger|mv|namei|sort|tail|uniq"
+BASIC = r"apt-get|awk|cat|cd|chmod|chown|cp|date|df|dmesg|du|export|find|grep|logger|mv|namei|rm|sort|tail|uniq"
 # The programs that write into the directory of a role.
 PROGRAMS = {"backup": ["programs/**/*"]}
 PACKAGES = {"pgrep": "procps", "ss": "iproute2", "smartctl": "smartmontools", "curl": "curl"}

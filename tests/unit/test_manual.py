@@ -19,7 +19,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPOSITORY_URL = "https://github.com/novacorrente/platform/blob/main/"
 RULES = "etc/prometheus/platform/rules"
 SECTIONS = ["Symptom", "Check", "Action", "Verification"]
-# The index says how to verify that an alert is fixed.
+# An alert's page has the good result in its Action.
 SECTIONS_OF_ALERTS = (["Symptom", "Check", "Action"], ["Symptom", "Action"])
 # What to write instead of each pattern. Names in code spans are exempt.
 STANDARD_WORDS = {
@@ -136,6 +136,12 @@ def test_every_runbook_is_complete_and_in_the_index() -> None:
         sections = re.findall(r"(?m)^## (.*)", without_blocks(page))
         assert sections in (SECTIONS_OF_ALERTS if page.parent.name == "alerts" else [SECTIONS]), page
         assert f"]({page.relative_to(ROOT / 'docs')})" in index, page
+
+
+def test_every_alert_has_a_good_result() -> None:
+    """A notification links to the page, so its reader does not see the index."""
+    result = re.compile(r"You are done when|alert resolves")
+    assert [page.stem for page in files("docs/runbooks/alerts/*.md") if not result.search(without_blocks(page))] == []
 
 
 def test_every_playbook_has_a_section_in_the_reference() -> None:

@@ -88,7 +88,7 @@ def test_probes_missing(notes):
     page, unit = Runbook(notes, "alerts/ProbesMissing"), "prometheus-blackbox-exporter"
     notes.site.on_host(f"systemctl stop {unit}")
     assert "Active: " in page.diagnose()
-    page.follow("Action")
+    page.follow("Action", "playbook prometheus")
     assert state_of(notes, unit) == "active"
 
 
