@@ -948,6 +948,9 @@ releases:
           and routes are rewritten or noted. So are proxies with their own TLS, and
           services that only an image's defaults name. Redis stays a service of its
           own if a client may select a database by its number.
+        - corrente import compose - an application's own ``QUEUE_NAME`` or ``SESSION_SECRET_KEY``
+          is not taken for a setting of Redis. A migration with its own directory,
+          secrets or configs stays an application.
         - corrente import compose, corrente env import - a comment after an empty
           value is no longer taken for the value. ``RABBITMQ_ERLANG_COOKIE`` and the
           like are encrypted, and settings such as ``NEXTAUTH_URL`` are not.
@@ -1226,6 +1229,12 @@ releases:
           keep every secret that contained it.
         - copies - values of the vault are also replaced in commands, in the paths
           of checks, and where a filter has encoded them.
+        - corrente import compose - a secret in ``--option=value`` is encrypted, and
+          a health check whose path has a secret is left out. A note does not show
+          the value of a mistyped variable.
+        - corrente import compose - debugpy's port stays private, and CouchDB, InfluxDB,
+          Qdrant, CockroachDB and Oracle get no route. If you have imported one of
+          these, check ``tcp_ports`` and ``routes`` in ``apps.yml``.
         - corrente secrets set - it stores each variable of the platform for the platform.
           ``backup_s3_access_key`` went to the only application before. The warning
           ``SECRET_MISPLACED`` names an application that has such a secret.
@@ -1239,6 +1248,7 @@ releases:
           port of its descriptor.
     fragments:
       - 0.5.0.yml
+      - 104-compose.yml
       - add-a-service.yml
       - application-keys.yml
       - boot-and-people.yml

@@ -21,7 +21,7 @@ from corrente.variables import SECRET_NAME, Secret
 DURATION = re.compile(r"([\d.]+)(us|ms|s|m|h)")
 NUMBER = re.compile(r"\s*\+?(\d+\.?\d*|\.\d+)([eE]-?\d)?\s*")
 SECONDS = {"us": 1e-6, "ms": 1e-3, "s": 1, "m": 60, "h": 3600}
-OPTION_WITH_VALUE = re.compile(r"(--[\w-]+)\s+['\"]?[^\s$'\"-]")
+OPTION_WITH_VALUE = re.compile(r"(--[\w-]+)(?:\s+|=)['\"]?[^\s$'\"-]")
 
 
 def declaration(section: str, name: str, service: Service, stack: Stack) -> dict[str, t.Any]:

@@ -107,6 +107,13 @@ def owner_of(name: str, value: str, service: Service, prefixes: dict[str, Servic
     return found[0] if len(found) == 1 else None
 
 
+def is_own(name: str, value: str, other: Service) -> bool:
+    """Beside QUEUE_URL, QUEUE_NAME is no database of Redis. Only S3 has a secret key."""
+    if name.upper().endswith("SECRET_KEY"):
+        return other.kind != "s3"
+    return other.kind == "redis" and role_of(name)[1] == "database" and bool(value) and not value.isdecimal()
+
+
 def put_variable(name: str, value: str, service: Service, stack: Stack) -> None:
     if (public := local_addresses.public_value(name, value, service, stack)) != value:
         service.put("env", name, public)
@@ -129,6 +136,7 @@ def environment(service: Service, stack: Stack, _target: Target) -> None:
     hosted = {role_of(name)[0] for name, value in service.environment.items() if value and role_of(name)[1] == "host"}
     for name, value in service.environment.items():
         role, other = role_of(name)[1], owner_of(name, value, service, prefixes, hosted)
+        other = None if other and is_own(name, value, other) else other
         new = (
             stores.reference(other, role) if other and role != "host" and not value.startswith("/run/secrets/") else ""
         )

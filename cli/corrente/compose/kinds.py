@@ -82,14 +82,16 @@ def runs_once(service: Service, stack: Stack) -> bool:
 
 
 def as_before_deploy(service: Service, stack: Stack) -> bool:
-    """A service that runs once before others with its image, variables and volumes, as a migration does."""
+    """A service that runs once before others with its image, variables and mounts, as a migration does."""
+    same = ("build", "entrypoint", "user", "working_dir")
+    mounts = [(key, each) for key in ("volumes", "secrets", "configs") for each in listed(service.rest.get(key))]
 
     def fits(other: Service) -> bool:
-        is_same = all(other.rest.get(key) == service.rest.get(key) for key in ("build", "entrypoint", "user"))
-        has_volumes = all(each in listed(other.rest.get("volumes")) for each in listed(service.rest.get("volumes")))
+        is_same = all(other.rest.get(key) == service.rest.get(key) for key in same)
+        has_mounts = all(each in listed(other.rest.get(key)) for key, each in mounts)
         has_variables = service.environment.items() <= other.environment.items()
         is_free = other.app and not other.entry.keys() & {"once", "before_deploy"}
-        return bool(other.image == service.image and is_same and has_volumes and has_variables and is_free)
+        return bool(other.image == service.image and is_same and has_mounts and has_variables and is_free)
 
     first = next(filter(fits, waiting_for(service, stack)), None)
     if not first or not service.rest.get("command"):

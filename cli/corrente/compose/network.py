@@ -18,10 +18,12 @@ MAIL, GRPC = (25, 110, 143, 465, 587, 993, 995, 1025, 2525, 4190), (4317, 6334, 
 # FTP, SSH, DNS, DHCP, LDAP, streams, MQTT, file sharing and Minecraft.
 OTHERS = (21, 22, 2022, 2222, 53, 853, 67, 68, 389, 636, 554, 1935, 3478, 1883, 8883, 6881, 22000, 25565)
 NOT_HTTP = {*DEBUGGERS, *TLS, *DATABASES, *MAIL, *GRPC, *OTHERS}
-PHP_FPM = 9000
+# n8n serves HTTP on debugpy's port, so it may have a route.
+PHP_FPM, DEBUGPY = 9000, 5678
 # Published for the developer. They have no login, or lead to the data.
 PRIVATE = re.compile(
     r"adminer|pgadmin4|phpmyadmin|mongo-express|redis.+|mail(hog|pit|dev|catcher)|kibana|logstash|prometheus"
+    r"|couchdb|influxdb|qdrant|cockroach|oracle-(free|xe)"
 )
 LONGEST_RANGE = 32
 # Signs of a health check that fails if the answer has an error's status.
@@ -108,7 +110,7 @@ def set_health(service: Service, stack: Stack, check: Check) -> None:
         if check.words:
             entry["health_command"] = words_of(check.words, "health_command", service, stack)
     # curl takes a redirect for a success, and the first page often has one.
-    elif check.port and check.path != "/" and not stack.is_secret("", " ".join(check.words)):
+    elif check.port and check.path != "/" and not stack.is_secret("", " ".join([*check.words, check.path])):
         entry["health"] = check.path
         if not NEEDS_SUCCESS.search(" ".join(check.words)):
             service.note(f"Its health check took any answer, and the platform needs 2xx from {check.path}. Check that.")
@@ -180,5 +182,5 @@ def ports(service: Service, stack: Stack, target: Target) -> None:
     is_http = main in proven or main in USUAL_HTTP or not has_callers
     if further := [port for port in dict.fromkeys(known) if port != main or not is_http]:
         entry["ports"] = further
-    open_ports(service, stack, target, {*DEBUGGERS, *DATABASES, *TLS, *[PHP_FPM] * is_fpm, check.port})
+    open_ports(service, stack, target, {*DEBUGGERS, DEBUGPY, *DATABASES, *TLS, *[PHP_FPM] * is_fpm, check.port})
     set_health(service, stack, check)

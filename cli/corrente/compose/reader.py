@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import functools
 import pathlib
+import re
 import typing as t
 
 import yaml
@@ -120,7 +121,10 @@ def read_environment(service: Service, interpolation: Interpolation) -> None:
             raise service.refusal("environment", cause, "Put the value in quotes.", name)
         if value is None and name not in interpolation.values:
             service.environment.pop(name, None)
-            service.note(f"{name} has no value, and is left out.")
+            # In `- NAME:value`, the value is part of the name, and may be secret.
+            shown, *rest = re.split(r"[:=\s]", name)
+            advice = " Write `- NAME=value` in a list, and `NAME: value` in a dictionary." if rest else ""
+            service.note(f"{shown} has no value, and is left out.{advice}")
         else:
             service.environment[name] = interpolation.values[name] if value is None else value
 

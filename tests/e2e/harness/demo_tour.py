@@ -65,7 +65,7 @@ def release() -> tuple[list[str], list[str]]:
         f"While the API changed to {version}, clients wrote {clients.written} insights and read their links.",
         f"Failed requests: {len(clients.failures)} of {clients.requests}. Lost writes: {len(lost)}.",
         f"The slowest answer took {clients.slowest:.1f} s.",
-        f"An open WebSocket was moved {socket.moves} times, and failed {len(socket.failures)} times.",
+        f"Moves of an open WebSocket: {socket.moves}. Its failures: {len(socket.failures)}.",
     ]
     return seen, [*clients.failures[:10], *lost[:10], *socket.failures[:10]]
 

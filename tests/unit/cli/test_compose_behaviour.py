@@ -106,6 +106,32 @@ def test_a_variable_that_stays_is_not_said_to_be_rewritten(tmp_path, name, value
 
 # The services, values of the entries, and a part of the notes. After a ! it is one that they do not have.
 CASES = {
+    "debugpy": (["a: {image: x, ports: ['8000:8000', '5678:5678']}"], {"a.tcp_ports": None}, "5678 is open only to"),
+    "n8n on debugpy's port": (["a: {image: n8nio/n8n, ports: ['5678:5678']}"], {"a.routes": ["/"]}, "!open only to"),
+    "CouchDB": (["a: {image: couchdb, ports: ['5984:5984']}"], {"a.routes": None}, "everyone could use it"),
+    "a secret in a health check": (
+        [
+            "a: {image: x, expose: [80], environment: [UP_TOKEN=hush],",
+            "    healthcheck: {test: 'curl -f http://localhost/up?token=$$UP_TOKEN'}}",
+        ],
+        {"a.health": None},
+        "The health check is left out",
+    ),
+    "a secret after =": (["a: {image: x, command: 'flower --basic_auth=ann:hush'}"], {}, "command looks secret"),
+    "a secret after a colon": (["a: {image: x, environment: ['DB_PASSWORD:hush']}"], {}, "DB_PASSWORD has no value"),
+    "own settings beside an address": (
+        ["a: {image: x, environment: [JOBS_URL=redis://store, JOBS_NAME=mail, JOBS_SECRET_KEY=hush]}", REDIS],
+        {"a.env.JOBS_NAME": "mail", "a.secrets": {"JOBS_SECRET_KEY": "hush"}},
+        "!hush",
+    ),
+    "a migration in another directory": (
+        [
+            "web: {image: x, depends_on: {migrate: {condition: service_completed_successfully}}}",
+            "migrate: {image: x, command: [up], working_dir: /db}",
+        ],
+        {"web.before_deploy": None, "migrate.once": True},
+        "Not translated: working_dir",
+    ),
     "a writable directory of settings": (
         ["books: {image: x, volumes: ['./settings:/etc/books']}"],
         {"books.volumes": {"settings": "/etc/books"}},
