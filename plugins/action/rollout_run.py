@@ -113,6 +113,9 @@ class ActionModule(RolloutAction):
         """Stages the tiers that need no task files, unless an option of ansible-playbook is about tasks."""
         if not one_go.is_possible() or self.variables.get("platform_extra_tiers"):
             return {}
+        # A host that has left the run must stay unstaged, so that the plan refuses.
+        if set(self.inputs.managed) - set(self.variables["ansible_play_hosts"]):
+            return {}
         tiers = [tier for tier, entry in self.inputs.tiers.items() if entry["role"] == ROLE or entry["calls"]]
         return {**self.conduct(record.read(), lambda engine: engine.stage_first(tiers)), "changed": bool(tiers)}
 
@@ -159,7 +162,9 @@ class ActionModule(RolloutAction):
         return self.action("packages", names=names, idle=idle, background=True, cache_valid_time=seconds)
 
     def do_live(self) -> Result:
-        """In the first deployment, which has more to do."""
+        """In the first deployment, which has more to do. That of a recovery has no data yet."""
+        if self.inputs.deployed.held:
+            return {}
         with playbook.driver_in(self, record.read()) as driver:
             playbook.display_of(driver.site).live(self.variables.get("platform_domain", ""))
         return {}

@@ -139,7 +139,8 @@ class Questions(Inputs):
         return [tasks.round_of(together) for together in self.run.record.place.handed]
 
     def has_no_members(self, host: str) -> bool:
-        return bool(self.inspected(host).get("applications", {}).get("tiers") == [])
+        found = self.inspected(host).get("applications", {})
+        return found.get("tiers") == [] and not found.get("apps")
 
     def ask_is_new_host(self) -> bool:
         """Whether this host is about to be set up, and nothing of the platform runs there."""
@@ -148,7 +149,7 @@ class Questions(Inputs):
 
     def ask_is_first(self) -> bool:
         """Whether no host has a member, so that there is nothing to monitor yet."""
-        return not (self.run.dry or self.run.apart) and all(map(self.has_no_members, self.managed))
+        return not (self.run.dry or self.run.apart or self.left_out) and all(map(self.has_no_members, self.managed))
 
     def ask_first_hosts(self) -> str:
         return ",".join(self.managed) if self.run.facts and self.managed and self.ask_is_first() else "nobody"

@@ -3,10 +3,20 @@
 from __future__ import annotations
 
 from ....module_utils._release.model import NEW
+from ..._catalog.probes import is_new
 from ..answers import Answer
 from ..calls import CONTROLLER
 from ..state import Run
-from .member import Calls, Hook, Member, configure, gate
+from .member import Calls, Hook, Member, configure, gate_options
+
+
+def gate(member: Member) -> Calls:
+    """A new MongoDB starts at the same time and new appliers later, so nobody follows the outbox yet."""
+    options = gate_options(member, "neo4j_gate")
+    planned = member.context.run.plan["tiers"]
+    if is_new(planned.get("mongodb", {})) or is_new(planned.get("applier", {})):
+        options.pop("outbox", None)
+    return member.make(member.call("neo4j_gate", options, CONTROLLER))
 
 
 def unconfigured(run: Run, tier: str) -> list[str]:
@@ -35,7 +45,7 @@ def configure_new(member: Member) -> Calls:
 
 
 HOOKS: dict[str, Hook] = {
-    "gate": gate("neo4j_gate", on_controller=True),
+    "gate": gate,
     "settle": configure("neo4j_settings", on_controller=True),
     "settle_new": configure_new,
 }

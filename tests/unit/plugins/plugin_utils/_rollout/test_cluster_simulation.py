@@ -14,6 +14,9 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import hooks, release, steps, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import CONTROLLER
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import outside_turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tiers import neo4j
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tiers.member import Member
 
 MAIN_FAULTS = ("fail", "hang", "kill after")
 ONE_AT_A_TIME = [tier for tier in HOSTS if tier != "minio"]
@@ -96,6 +99,16 @@ def test_a_gate_on_the_controller_that_gives_no_answer_has_not_passed():
     assert made[number].host == CONTROLLER
     again, run = attempt(world_of("neo4j"), "new", fault="drop", number=number)
     assert not run.succeeded() and not switched(again.made)
+
+
+@pytest.mark.parametrize(("new", "reads_outbox"), [("mongodb", False), ("applier", False), ("redis", True)])
+def test_the_gate_of_neo4j_reads_no_outbox_that_nobody_follows_yet(monkeypatch, new, reads_outbox):
+    platform = ClusterPlatform("neo4j", cluster_simulation.catalog_of("neo4j"), "new")
+    platform.run.record.rollout["plan"] = {"tiers": {new: {"new": ["a"], "members": {"a": {}}}}}
+    monkeypatch.setattr(neo4j, "gate_options", lambda _member, _module: {"outbox": {"uri": "mongodb://a"}})
+    task = outside_turns(steps.Gate(tier="neo4j", phase=AFTER), "a")
+    call = next(neo4j.gate(Member(task, platform.context("a"))))
+    assert (call.host, "outbox" in call.arguments) == (CONTROLLER, reads_outbox)
 
 
 class WithNewApplication(ClusterPlatform):
