@@ -103,6 +103,9 @@ class Cluster:
             told = self.members[name].state.get("groups", {}).get(database)
             if name == self.name or not told or not self.live(name):
                 continue
+            # As in Raft, a higher term ends the lead, also if its own leader has lost the majority.
+            if told["term"] > group.term:
+                group.term, group.leader = told["term"], ""
             # Two that took the same term, not hearing each other, end with the first in order; who lost sight of a leader finds it again.
             if told["leader"] and self.live(told["leader"]) and self._rank(told["term"], told["leader"]) > self._rank(group.term, group.leader):
                 group.term, group.leader = told["term"], told["leader"]
