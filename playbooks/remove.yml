@@ -44,6 +44,9 @@
   tasks:
     - name: Remove this host's services
       block:
+        - name: Stop the timers of backups and jobs
+          novacorrente.platform.removal: {what: timers}
+
         # With a task for each tier, callers have stopped on all hosts before what they use.
         - name: Stop the members
           ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: stop.yml}

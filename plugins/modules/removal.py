@@ -28,9 +28,9 @@ attributes:
     description: It removes what is left, so a run that was interrupted can be repeated.
 options:
   what:
-    description: V(data) is refused as long as the services are installed.
+    description: V(timers) only stops them. V(data) is refused as long as the services are installed.
     type: str
-    choices: [services, data]
+    choices: [timers, services, data]
     required: true
   tiers:
     description: The tiers whose directories below O(root) are deleted, besides those that have had a release.
@@ -63,7 +63,7 @@ def main() -> None:
     module = AnsibleModule(
         argument_spec={
             "root": {"type": "path", "default": "/srv/platform"},
-            "what": {"type": "str", "choices": ["services", "data"], "required": True},
+            "what": {"type": "str", "choices": ["timers", "services", "data"], "required": True},
             "tiers": {"type": "list", "elements": "str", "default": []},
         },
     )
@@ -71,6 +71,8 @@ def main() -> None:
     try:
         if module.params["what"] == "data":
             changed, left = removal.remove_data(root, module.params["tiers"])
+        elif module.params["what"] == "timers":
+            changed, left = removal.stop_timers(), []
         else:
             changed, left = removal.remove_services(root), []
     except (TreeError, OSError) as error:

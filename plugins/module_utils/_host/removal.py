@@ -72,6 +72,16 @@ def remove_containers(root: str) -> bool:
     return bool(containers)
 
 
+def stop_timers() -> bool:
+    """Also ends a scheduled backup, which would record a failure when its database stops."""
+    timers = [name for name in belongings.units_of(SYSTEM).stopped if name.endswith(".timer")]
+    for name in timers:
+        # A link may have outlived its unit.
+        succeeds("systemctl", "stop", name)
+    demand("systemctl", "stop", "platform-backup@*.service")
+    return bool(timers)
+
+
 def remove_services(root: str) -> bool:
     """The firewall goes last, when nothing listens any more. Returns whether there was anything."""
     units = belongings.units_of(SYSTEM)

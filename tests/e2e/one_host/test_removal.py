@@ -16,6 +16,13 @@ ip -oneline -4 address | grep -vE ' (lo|docker0|eth0) '
 docker network ls --quiet --filter type=custom
 true
 """
+TIMER = "platform-backup@postgresql.timer"
+# A backup is due while the members stop.
+OFTEN = f"""
+mkdir /run/systemd/system/{TIMER}.d
+printf '[Timer]\\nOnCalendar=*:*:0/5\\nRandomizedDelaySec=0\\nAccuracySec=1\\n' > /run/systemd/system/{TIMER}.d/z.conf
+systemctl daemon-reload && systemctl restart {TIMER}
+"""
 
 
 def prepare(notes):
@@ -41,7 +48,9 @@ def test_the_platform_is_removed_and_a_deployment_finds_its_data(notes):
     assert "nothing was changed" in notes.run(line)[1] and notes.write(0)[0] == 200
     notes.corrente("backups", "--now")
     points = on_host("find /srv/platform/backup -path '*/snapshots/*' -type f").split()
+    on_host(OFTEN)
     print(notes.type(f"{line} --yes"))
+    on_host(f"rm -r /run/systemd/system/{TIMER}.d")
     assert_only_the_others_are_left(notes)
     print(notes.said("deploy"))
     assert notes.write(0)[0] == 200 and on_host(units) == enabled
