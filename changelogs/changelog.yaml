@@ -977,6 +977,8 @@ releases:
           default settings on a new host.
         - host - with systemd 259 and newer, the first client of an idle service is
           no longer reset.
+        - image_scan, corrente update - the scan failed in a project with an application
+          that has ``logins``.
         - images - a build no longer fails with a KeyError if ``docker save`` omits
           a layer, as it can with containerd's image store. A build on a host also
           stops before that store's disk is full.
@@ -1249,6 +1251,7 @@ releases:
     fragments:
       - 0.5.0.yml
       - 104-compose.yml
+      - 104-scan.yml
       - add-a-service.yml
       - application-keys.yml
       - boot-and-people.yml

@@ -14,6 +14,7 @@ from ansible.plugins.action import ActionBase
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, Applications, access_of, resolve
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import Image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import options_of
@@ -96,7 +97,7 @@ class ActionModule(ActionBase):
             if tier and tier not in (name, entry["part_of"]):
                 continue
             if entry["prefix"] != name:
-                found.append(applications.read(name, {"image", "hosts"})["image"])
+                found.append(applications.read(name, {*SHAPING, "image", "build"})["image"])
             options = [option for option in options_of(entry["path"]) if option.endswith("_image")]
             for values in (variables["hostvars"][host] for host in entry["hosts"]):
                 named = values.get("platform_images") or {}

@@ -63,7 +63,8 @@ def prepare(notes):
         notes.variables["no_proxy"] = "*"
         offer(notes, registry, *VERSIONS)
         channels = [{"name": "team", "chat": f"http://127.0.0.1:{chat.server_port}/"}]
-        notes.site.write(own={**registry.variables, "prometheus_channels": channels})
+        # Scanners that this machine may have would fetch their advisories from the internet.
+        notes.site.write(own={**registry.variables, "prometheus_channels": channels, "image_scan_ignored": ["*"]})
         notes.edit(lambda apps: apps.update(catalog={"image": f"{registry.address}/catalog:1.0.0", **ENTRY}))
         yield
         chat.shutdown()

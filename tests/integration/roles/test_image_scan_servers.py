@@ -123,6 +123,13 @@ def install(home, image):
     (home / "root/app0/current").symlink_to("releases/0123456789abcdef")
 
 
+def test_the_image_of_an_application_with_a_login_is_scanned(tmp_path, registry):
+    entry = {"image": registry.pinned("clean"), "hosts": "apps", "port": 80, "logins": {"ana": "a-password"}}
+    apps = {"web": {**entry, "routes": [{"path": "/", "login": True}]}}
+    code, shown = play(tmp_path, registry, "internal/image_gate", [], platform_apps=apps)
+    assert (code, list(results(tmp_path))) == (0, ["clean"]), shown
+
+
 def test_vulnerable_and_unsigned_images_are_refused_before_any_change(tmp_path, registry):
     signed, key = ("clean", "unsigned", "foreign", "legacy", "mixed"), (registry.home / "team.pub").read_text()
     signatures = [{"images": f"{registry.address}/{name}", "key": key} for name in signed]
