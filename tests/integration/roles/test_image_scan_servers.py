@@ -90,7 +90,7 @@ def registry(tmp_path_factory):
             process.terminate()
 
 
-def play(home, registry, playbook, images, *words, **variables):
+def play(home, registry, playbook, images, *words, groups=("registry",), **variables):
     """Each image is a worker of the one host."""
     if not (home / "database").exists():
         advisories.write_database(home / "database")
@@ -105,8 +105,9 @@ def play(home, registry, playbook, images, *words, **variables):
         "image_scan_update_database": False,
         **variables,
     }
-    groups = {"apps": {"hosts": {"one": {**HERE, "ansible_host": "127.0.0.1"}}}, "registry": {"hosts": {"one": {}}}}
-    write_files(home, {"hosts.json": {"all": {"vars": given, "children": groups}}})
+    children = {"apps": {"hosts": {"one": {**HERE, "ansible_host": "127.0.0.1"}}}}
+    children.update(dict.fromkeys(groups, {"hosts": {"one": {}}}))
+    write_files(home, {"hosts.json": {"all": {"vars": given, "children": children}}})
     code, shown = run_playbook(home, f"playbooks/{playbook}.yml", *words)
     assert PASSWORD not in shown
     return code, shown
@@ -126,7 +127,7 @@ def install(home, image):
 def test_the_image_of_an_application_with_a_login_is_scanned(tmp_path, registry):
     entry = {"image": registry.pinned("clean"), "hosts": "apps", "port": 80, "logins": {"ana": "a-password"}}
     apps = {"web": {**entry, "routes": [{"path": "/", "login": True}]}}
-    code, shown = play(tmp_path, registry, "internal/image_gate", [], platform_apps=apps)
+    code, shown = play(tmp_path, registry, "internal/image_gate", [], groups=("registry", "edge"), platform_apps=apps)
     assert (code, list(results(tmp_path))) == (0, ["clean"]), shown
 
 
