@@ -54,7 +54,7 @@ unattended:
 off-site-backups:
   run: pytest tests/e2e/one_host/test_off_site_backups.py
   lane: one-host
-  minutes: 11
+  minutes: 7
   paths: [roles/backup, programs/backup, cli/corrente/commands/secrets.py, cli/corrente/commands/recover.py,
           docs/guides/off-site-backups.md, docs/runbooks/site-lost.md]
 
@@ -112,7 +112,7 @@ servers-roles:
 example:
   run: make apps && tools/check-servers apps
   lane: beside
-  minutes: 15  # an estimate
+  minutes: 8
   paths: [examples/pipeline]
 molecule:
   run: make molecule-quick
@@ -213,7 +213,7 @@ move:
 upgrade-projects:
   run: pytest tests/e2e/upgrade/test_released_project.py
   lane: one-host
-  minutes: 16
+  minutes: 13
   rare: true
 growth-rare:
   run: pytest tests/e2e/one_host/test_growth.py tests/e2e/one_host/test_growth_with_an_address.py
