@@ -142,7 +142,7 @@ owner:
     pytest -m "not rare" tests/e2e/three_hosts/test_first_deployment.py tests/e2e/three_hosts/test_losses.py
     tests/e2e/three_hosts/test_changes.py
   lane: alone
-  minutes: 41
+  minutes: 43
   paths: [inventories/prod, inventories/README.md, examples/pipeline, roles/api, roles/frontend, roles/worker,
           roles/scheduler, roles/applier, roles/minio, roles/mongodb, roles/neo4j, roles/rollout,
           "plugins/*/_minio", "plugins/*/_neo4j", molecule]
