@@ -138,4 +138,5 @@ __host_audit_exceptions:
   - {check: "ssh-audit ecdsa-sha2-nistp256", reason: Clients that know only this key of the host would be locked out.}
 
 __host_units: "{{ ['platform-firewall.service'] + ([] if __host_is_container else ['chrony.service']) }}"
-__host_first_packages: {names: "{{ __host_packages }}"}
+# The installation in the background removes nothing, and chrony replaces systemd-timesyncd.
+__host_first_packages: {names: "{{ __host_packages | reject('in', __host_packages_machine) | list }}"}

@@ -391,3 +391,9 @@ def test_a_host_tells_that_dpkg_was_interrupted(tmp_path: pathlib.Path, status: 
     finishes = f"{{{{ {' and '.join(host_task('Finish what dpkg was interrupted in')['when'])} }}}}"
     assert evaluate("host", finishes, ansible_facts={"ansible_local": {"platform": told}}, __host_packages=["sudo"]) == interrupted
     assert evaluate("host", finishes, ansible_facts={"ansible_local": {}}, __host_packages=["sudo"]), "a host that lost power in its first run"
+
+
+def test_chrony_is_left_out_of_the_background_installation_which_cannot_remove_timesyncd():
+    given = {"ansible_facts": {"virtualization_tech_guest": ["kvm"]}, "__host_packages_release": []}
+    everything, first = evaluate("host", "{{ [__host_packages, __host_first_packages.names] }}", **given)
+    assert set(everything) - set(first) == {"chrony"}
