@@ -1,0 +1,13 @@
+---
+minor_changes:
+  - >-
+    ``inventories/prod`` offers three ways to the site: a provider's load balancer, a virtual address, or a DNS record
+    for each edge host.
+  - >-
+    site - before several edge hosts first share a virtual address, each of them tries it. ``VIP_IN_USE`` and
+    ``VIP_NOT_DELIVERED`` stop the run before any image is built, and can be accepted.
+  - probe - behind a load balancer, S3 is asked only if ``platform_s3_address`` is set. No listener for S3 is needed.
+bugfixes:
+  - >-
+    host - on a server with systemd-timesyncd, such as a stock Debian 13, the packages are installed in the background.
+    That installed nothing before, because chrony replaces timesyncd.
