@@ -163,8 +163,9 @@ def probe_plan(
     budget: t.Any = None,
     planned: t.Any = None,
     sessions: t.Any = None,
+    reaches_tcp: bool = True,
 ) -> dict[str, t.Any]:
-    return probes.probe_plan(catalog, rates or {}, budget or {}, planned or {}, sessions)
+    return probes.probe_plan(catalog, rates or {}, budget or {}, planned or {}, sessions, reaches_tcp)
 
 
 def tier_certificates(catalog: t.Any, *, domain: str, vip: str = "", variables: t.Any = None, internal: str = "") -> Table:

@@ -27,6 +27,11 @@ DOCUMENTATION:
     planned:
       description: The C(tiers) of a rollout's plan. An application of which no member runs yet is not asked.
       type: dict
+    reaches_tcp:
+      description: Whether the probe reaches the edge's TCP backends, such as S3. If not, their tiers are not asked.
+      type: bool
+      default: true
+      version_added: 0.6.0
 
 EXAMPLES: |
   - name: Show the result

@@ -64,11 +64,13 @@ def probe_plan(
     budget: t.Mapping[str, t.Mapping[str, float]],
     planned: t.Mapping[str, t.Any],
     sessions: t.Mapping[str, t.Any] | None = None,
+    reaches_tcp: bool = True,
 ) -> dict[str, t.Any]:
     """What users meet first comes first.
 
     ``rates`` and ``budget`` are the inventory's, and ``planned`` has the tiers of the rollout's plan. ``sessions`` has
-    probe_session by application. The result tells only which parts they have.
+    probe_session by application. The result tells only which parts they have. Unless the probe ``reaches_tcp``
+    backends of the edge, their tiers get no requests.
     """
     tiers = described(catalog)
     edges = [entry for entry in catalog.values() if entry["kind"] == "edge"]
@@ -103,6 +105,8 @@ def probe_plan(
         serves = all(survives_restart(each, planned) for each in through)
         add(kind, min(RATE, SESSION_RATE / len(logged_in)), through, SESSION_BUDGETS[asked["part"]], serves)
     for entry in reversed(list(catalog.values())):
+        if not reaches_tcp and (entry["backend"] or {}).get("mode") == "tcp":
+            continue
         kinds = [row for row in entry["probe"]["kinds"] if can_send(row)]
         for row in kinds:
             names = (*row["through"], *row["also_through"], row["writes_through"])

@@ -99,7 +99,9 @@ argument_specs:
       platform_s3_address:
         type: str
         default: ''
-        description: Internal IPv4 address of an external load balancer, on whose port 9000 the probe reaches S3. Empty means O(platform_vip).
+        description:
+          - Internal IPv4 address of an external load balancer, on whose port 9000 the probe reaches S3.
+          - Without it, the probe sends no requests to S3 behind a load balancer.
       platform_people:
         type: list
         elements: dict

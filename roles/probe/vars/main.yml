@@ -1,7 +1,8 @@
 ---
 __probe_plan: >-
   {{ __platform_catalog | novacorrente.platform.probe_plan(
-       rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default({}), sessions=__probe_sessions) }}
+       rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default({}), sessions=__probe_sessions,
+       reaches_tcp=platform_s3_address | length > 0 or not edge_load_balancer_networks | default([])) }}
 __probe_with_session: "{{ __platform_catalog.values() | selectattr('probe.session') | map(attribute='name') }}"
 # They have passwords.
 __probe_sessions: >-

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import pytest
 from applications import surveyed
+from templates import evaluate
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, probes
 
@@ -77,3 +78,16 @@ def test_a_tier_that_names_the_kinds_of_a_session_does_not_stop_the_probe():
     kinds = [{"name": name} for name in probes.OF_A_SESSION]
     own = catalog.Source("own", "own", "", {"group": "own", "probe": {"kinds": kinds}}, prefix="own")
     assert probes.probe_plan({**surveyed(groups)[0], **catalog.build([own], groups)}, {}, {}, {})["rates"] == {}
+
+
+@pytest.mark.parametrize(
+    ("settings", "asks_s3"),
+    [
+        ({}, True),
+        ({"edge_load_balancer_networks": ["10.0.1.0/28"]}, False),
+        ({"edge_load_balancer_networks": ["10.0.1.0/28"], "platform_s3_address": "10.0.1.5"}, True),
+    ],
+)
+def test_behind_a_load_balancer_s3_is_asked_only_at_an_address_of_its_own(settings, asks_s3):
+    rates = evaluate("probe", "{{ __probe_plan.rates }}", rollout={}, **settings)
+    assert ("s3" in rates) == asks_s3 and "redis" in rates
