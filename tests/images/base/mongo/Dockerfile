@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-# What `mongo:8.0` is, as far as the roles use it, from conda-forge's packages: Debian has none. micromamba is this machine's, put here by tools/images.py.
+# Stands in for `mongo:8.0` and `mongo:8.0-noble`, with conda-forge's server and tools, and MongoDB's shell from npm.
+# tools/images.py adds this machine's micromamba.
 ARG VERSION=8.0.23
 FROM debian:trixie-slim AS packages
 ARG VERSION
@@ -12,11 +13,23 @@ RUN micromamba create --quiet --yes --prefix /opt/mongodb --override-channels --
     && ldd /opt/mongodb/bin/mongod | grep -o '/opt/mongodb/[^ ]*' | xargs cp --target-directory=/kept/lib \
     && micromamba clean --quiet --yes --force-pkgs-dirs && rm -r /opt/mongodb
 
+FROM node:24-trixie-slim AS shell
+WORKDIR /opt/mongosh
+COPY package.json package-lock.json ./
+# Each host pulls this image, so what only developers read is removed.
+RUN npm ci --omit=optional --ignore-scripts --no-audit --no-fund && rm -r /root/.npm node_modules/typescript \
+    && find node_modules -type f \( -name '*.map' -o -name '*.ts' -o -name '*.md' \) ! -iname 'licen*' -delete
+
 FROM debian:trixie-slim
-ARG VERSION
 COPY --from=packages /kept /opt/mongodb
-ENV MONGO_VERSION=$VERSION PATH=/opt/mongodb/bin:$PATH
-RUN mkdir -p /data/db /data/configdb && chown -R 999:999 /data
+COPY --from=shell /opt /opt
+RUN groupadd --system --gid 999 mongodb && useradd --system --uid 999 --gid 999 --home-dir /data/db mongodb \
+    && install -d -o mongodb -g mongodb /data/db /data/configdb && ln -s /opt/mongodb/bin/* /usr/bin/
+COPY mongosh /usr/bin/
+COPY docker-entrypoint.sh /usr/local/bin/
+ARG VERSION
+ENV MONGO_VERSION=$VERSION MONGO_MAJOR=8.0 MONGO_PACKAGE=mongodb-org HOME=/data/db GLIBC_TUNABLES=glibc.pthread.rseq=0
 VOLUME /data/db /data/configdb
 EXPOSE 27017
+ENTRYPOINT ["docker-entrypoint.sh"]
 CMD ["mongod"]
