@@ -1,5 +1,5 @@
 <!-- SPDX-License-Identifier: GPL-3.0-or-later -->
-<!-- The server's jars from Maven Central. The version is pinned: a range would be looked up anew at each build. -->
+<!-- The jars of the server or of its shell, from Maven Central. The Dockerfile names the program and pins its version. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>novacorrente</groupId>
@@ -9,8 +9,8 @@
   <dependencies>
     <dependency>
       <groupId>org.neo4j</groupId>
-      <artifactId>neo4j</artifactId>
-      <version>5.26.30</version>
+      <artifactId>${program}</artifactId>
+      <version>${neo4j.version}</version>
     </dependency>
   </dependencies>
 </project>

@@ -163,7 +163,8 @@ def test_the_default_images_are_those_of_the_tests() -> None:
     for name, folder in bases.items():
         base = images.DEFAULT_SOURCES[name].removeprefix("docker.io/library/").removesuffix("-noble")
         assert re.search(rf"(?m)^FROM {re.escape(base)}$", (folder / "Dockerfile").read_text()), name
-    assert re.findall(r"[\d.]{3,}", images.DEFAULT_SOURCES["neo4j"])[0] in (REPOSITORY / "images/neo4j/pom.xml").read_text()
+    series = re.findall(r"[\d.]{3,}", images.DEFAULT_SOURCES["neo4j"])[0]
+    assert f"NEO4J_VERSION={series}." in (REPOSITORY / "images/neo4j/Dockerfile").read_text()
 
 
 def test_an_image_needs_a_source_and_a_built_one_a_registry() -> None:
