@@ -13,8 +13,8 @@
 
 An image is built when its files or the image below it changed, otherwise nothing happens. With LAB_IMAGES=registry the
 official base images are pulled; otherwise they are made from Debian's packages, under names of their own, so that an
-engine's own images of these names stay what they are. MongoDB is not in Debian: it comes from conda-forge where this
-machine has micromamba, and is pulled where it has not. MinIO comes from there too, and is compiled without micromamba
+engine's own images of these names stay what they are. MongoDB, Node and nginx come from conda-forge where this
+machine has micromamba, and are pulled where it has not. MinIO comes from there too, and is compiled without micromamba
 or with LAB_MINIO=source. LAB_STORES=yes adds the servers for logs and traces.
 """
 
@@ -80,6 +80,11 @@ class Image:
         folders = [self.context, *(root / name for name in self.siblings)]
         return {str(path.relative_to(root)): path for path in files_of(root) if any(map(path.is_relative_to, folders))}
 
+    @property
+    def umask(self) -> int:
+        """The umask of the build context. Users' images get the strictest that a clone may have been made with."""
+        return 0o022 if self.context.is_relative_to(ROOT / "tests") else 0o077
+
 
 def base(official: str, folder: str, pulled: bool = OFFICIAL) -> Image:
     """A base image: our own of packages, or the official one."""
@@ -92,8 +97,8 @@ BASES = [
     *(base(name, "debian") for name in SUITES),
     base("golang:1.26-trixie", "golang"),
     base("python:3.13-slim-trixie", "python"),
-    base("node:24-trixie-slim", "node"),
-    base("nginx:1.30", "nginx"),
+    base("node:24-trixie-slim", "node", OFFICIAL or not MICROMAMBA),
+    base("nginx:1.30", "nginx", OFFICIAL or not MICROMAMBA),
     base("redis:8.2", "redis"),
     base("haproxy:3.0", "haproxy"),
     base("mongo:8.0", "mongo", OFFICIAL or not MICROMAMBA),
@@ -204,6 +209,11 @@ def files_of(folder: pathlib.Path) -> list[pathlib.Path]:
     return found
 
 
+def is_executable(path: pathlib.Path) -> bool:
+    """Whether the owner may run the file, which is all that Git stores of a mode."""
+    return bool(path.stat().st_mode & 0o100)
+
+
 def dockerfile_of(image: Image) -> str:
     """The image's Dockerfile, with the official bases replaced by the lab's own where those are used."""
     path = image.context / "Dockerfile"
@@ -222,7 +232,7 @@ def plan(image: Image, ids: dict[str, str]) -> str:
     digest = hashlib.sha256()
     digest.update(dockerfile_of(image).encode())
     for name, path in image.files().items():
-        digest.update(f"\0{name}\0{path.stat().st_mode & 0o111:o}\0".encode())
+        digest.update(f"\0{name}\0{0o111 & ~image.umask if is_executable(path) else 0:o}\0".encode())
         digest.update(path.read_bytes())
     for name in needs_of(image):
         digest.update(ids.get(IMAGES[name].tag, "").encode())
@@ -264,14 +274,19 @@ def context_of(image: Image) -> bytes:
             member.size, member.mode = len(content), mode
             archive.addfile(member, io.BytesIO(content))
 
-        for name, path in image.files().items():
-            if path.name not in ("Dockerfile", ".dockerignore"):
-                add(name, path.read_bytes(), 0o755 if path.stat().st_mode & 0o111 else 0o644)
+        def add_folder(name: str) -> None:
+            member = tarfile.TarInfo(name)
+            member.type, member.mode = tarfile.DIRTYPE, 0o777 & ~image.umask
+            archive.addfile(member)
+
+        files = {name: path for name, path in image.files().items() if path.name not in ("Dockerfile", ".dockerignore")}
+        for folder in sorted({parent for name in files for parent in pathlib.PurePath(name).parents if parent.name}):
+            add_folder(str(folder))
+        for name, path in files.items():
+            add(name, path.read_bytes(), (0o777 if is_executable(path) else 0o666) & ~image.umask)
         add("Dockerfile", dockerfile_of(image).encode())
         if image.name in SUITES:
-            folder = tarfile.TarInfo("certificates")
-            folder.type, folder.mode = tarfile.DIRTYPE, 0o755
-            archive.addfile(folder)
+            add_folder("certificates")
             for path in certificates():
                 add(f"certificates/{path.name}", path.read_bytes())
             add("base.tar", bootstrap(SUITES[image.name]).read_bytes())

@@ -6,6 +6,8 @@ RUN apt-get update && apt-get install -y --no-install-recommends mariadb-server 
     && printf '%s\n' '[mariadbd]' bind-address=0.0.0.0 skip-name-resolve datadir=/var/lib/mysql/data \
         > /etc/mysql/mariadb.conf.d/90-container.cnf
 COPY start.sh /
+# COPY keeps the modes of the files, which a strict umask makes private.
+RUN chmod a+r /start.sh
 VOLUME /var/lib/mysql
 EXPOSE 3306
 CMD ["bash", "/start.sh"]

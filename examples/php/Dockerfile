@@ -4,6 +4,8 @@ RUN apt-get update && apt-get install -y --no-install-recommends apache2 libapac
     && ln -sf /dev/stderr /var/log/apache2/error.log && ln -sf /dev/stdout /var/log/apache2/access.log \
     && a2disconf other-vhosts-access-log && rm /var/www/html/index.html
 COPY index.php /var/www/html/
+# COPY keeps the modes of the files, which a strict umask makes private.
+RUN chmod -R a+rX /var/www/html
 ARG VERSION=1
 ENV VERSION=$VERSION
 CMD ["apachectl", "-D", "FOREGROUND"]

@@ -11,5 +11,7 @@ FROM ${FILES} AS files
 
 FROM base
 COPY --from=files /usr/share/nginx/html /usr/share/nginx/html
+# COPY keeps the modes of the files, which a strict umask makes private.
+RUN chmod -R a+rX /usr/share/nginx/html
 STOPSIGNAL SIGQUIT
 CMD ["nginx", "-g", "daemon off;"]

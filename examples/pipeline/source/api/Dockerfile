@@ -14,6 +14,8 @@ COPY api/app /app/app
 # Compiled here because the container's root is read-only; pip is of no use there.
 RUN ["/opt/venv/bin/python3", "-m", "compileall", "-q", "/app"]
 RUN ["/opt/venv/bin/pip", "uninstall", "--yes", "--quiet", "pip"]
+# COPY keeps the modes of the files, which a strict umask makes private.
+RUN ["chmod", "-R", "a+rX", "/app"]
 
 FROM python:3.13-slim-trixie
 COPY --from=build /opt/venv /opt/venv

@@ -8,7 +8,8 @@ WORKDIR /src
 COPY .npmrc package.json package-lock.json ./
 RUN npm ci --no-progress
 COPY . .
-RUN npm run build
+# COPY keeps the modes of the files, which a strict umask makes private. Vite keeps those of public/.
+RUN npm run build && chmod -R a+rX dist
 
 # As in images/nginx: the edge runs this image, and the official one has no ModSecurity.
 FROM debian:trixie-slim
@@ -16,6 +17,7 @@ RUN apt-get update && apt-get upgrade -y && apt-get install -y --no-install-reco
     && rm -rf /var/lib/apt/lists/* /usr/share/nginx/html/*
 COPY nginx.conf /etc/nginx/nginx.conf
 COPY start.sh /usr/local/lib/start.sh
+RUN chmod a+r /etc/nginx/nginx.conf /usr/local/lib/start.sh
 COPY --from=build /src/dist /usr/share/nginx/html
 USER 10101:10101
 EXPOSE 8080
