@@ -28,7 +28,8 @@ RUN groupadd --system --gid 999 mongodb && useradd --system --uid 999 --gid 999 
 COPY mongosh /usr/bin/
 COPY docker-entrypoint.sh /usr/local/bin/
 ARG VERSION
-ENV MONGO_VERSION=$VERSION MONGO_MAJOR=8.0 MONGO_PACKAGE=mongodb-org HOME=/data/db GLIBC_TUNABLES=glibc.pthread.rseq=0
+# With the official GLIBC_TUNABLES, this patch release refuses every kernel from 6.19 on.
+ENV MONGO_VERSION=$VERSION MONGO_MAJOR=8.0 MONGO_PACKAGE=mongodb-org HOME=/data/db
 VOLUME /data/db /data/configdb
 EXPOSE 27017
 ENTRYPOINT ["docker-entrypoint.sh"]
