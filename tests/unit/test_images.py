@@ -3,10 +3,12 @@
 
 from __future__ import annotations
 
+import io
 import json
 import os
 import pathlib
 import runpy
+import tarfile
 
 import pytest
 from plays import REPOSITORY, write_files
@@ -37,3 +39,19 @@ def test_an_image_is_published_whatever_the_engine_says_to_skopeo(tmp_path: path
     folder = tmp_path / "images" / "redis"
     assert json.loads((folder / "published.json").read_text(encoding="utf-8")) == known
     assert sorted(file.name for file in folder.iterdir()) == ["layout", "published.json"]
+
+
+def test_the_context_of_a_users_image_is_as_private_as_after_umask_077() -> None:
+    tool = runpy.run_path(str(REPOSITORY / "tools/images.py"))
+    with tarfile.open(fileobj=io.BytesIO(tool["context_of"](tool["IMAGES"]["neo4j"]))) as archive:
+        modes = {member.name: member.mode for member in archive}
+    assert (modes["bin"], modes["bin/neo4j"], modes["pom.xml"]) == (0o700, 0o700, 0o600)
+
+
+def test_the_umask_of_a_clone_does_not_build_an_image_again(tmp_path: pathlib.Path) -> None:
+    write_files(tmp_path, {"Dockerfile": "FROM scratch\n", "start": ""})
+    tool, plans = runpy.run_path(str(REPOSITORY / "tools/images.py")), []
+    for mode in (0o755, 0o700, 0o644):
+        (tmp_path / "start").chmod(mode)
+        plans.append(tool["plan"](tool["Image"]("any", tmp_path, "any"), {}))
+    assert plans[0] == plans[1] != plans[2]
