@@ -2,13 +2,14 @@
 """`corrente db` against a real MongoDB, with the rights that the role gives."""
 
 import json
+import os
 import pathlib
 import re
 
 import bson
 import pymongo
 import pytest
-from database_members import ADDRESS, Site, account, eventually
+from database_members import ADDRESS, USER, Site, account, eventually
 
 pytestmark = pytest.mark.servers
 
@@ -104,11 +105,25 @@ def test_the_dump_of_an_empty_database_can_be_imported(site):
     assert not content(site.mongo.blog)
 
 
-def test_the_shell_opens_or_says_that_the_image_has_no_mongosh(site):
+def test_the_shell_opens(site):
     words, script = ["db", "shell", "shop", "mongodb"], "db.items.countDocuments()"
-    if site.machine.run("docker", "exec", site.container, "which", "mongosh")[0]:
-        assert b"has no mongosh" in site.corrente(*words, status=1).stderr
-        return
     assert site.corrente(*words, "--", "--eval", script).stdout == b"2000\n"
     shown = site.corrente(*words, given=f"{script}\n".encode()).stdout
     assert b"2000" in shown and account("shop", "mongodb")[0]["password"].encode() not in shown
+
+
+def test_an_image_without_mongosh_is_refused(site):
+    """The command takes the image of the tier's newest container."""
+    image = os.environ.get("MONGODB_TEST_IMAGE", "novacorrente-lab/mongodb:latest")
+    bare = site.run("docker", "run", "--detach", "--network=none", "--entrypoint=rm", image, "/usr/bin/mongosh")
+    containers = [bare.stdout.strip()]
+    site.run("docker", "wait", *containers)
+    without = site.run("docker", "commit", *containers).stdout.strip()
+    try:
+        words = ["--label=novacorrente.tier=mongodb", f"--user={USER}", f"-v{site.home}/srv/mongodb/live:/live:ro"]
+        words += ["--detach", "--network=none", "--entrypoint=sleep", without, "300"]
+        containers.append(site.run("docker", "run", *words).stdout.strip())
+        assert b"has no mongosh" in site.corrente("db", "shell", "shop", "mongodb", status=1).stderr
+    finally:
+        site.run("docker", "rm", "--force", "--volumes", *containers)
+        site.run("docker", "rmi", without)
