@@ -7,9 +7,10 @@ set -euo pipefail
 . "$(dirname "$0")/lab-env.sh"
 cd "$root"
 [ ! -r .cache/env ] || . .cache/env
+borrow_socket
 engine=${DOCKER_HOST:-}
 if [ -z "$engine" ]; then
-  if answers "$lab_socket"; then engine=$lab_socket; else engine=unix:///var/run/docker.sock; fi
+  if answers "$lab_socket"; then engine=$lab_socket; else engine=unix://$machine_socket; fi
 fi
 
 if command -v docker >/dev/null && answers "$engine"; then
@@ -21,11 +22,12 @@ if command -v docker >/dev/null && answers "$engine"; then
 fi
 if [ -d "$LAB_STATE" ] || [ -d "$LAB_RUN" ]; then
   say "Removing the lab's engine and its data ($LAB_STATE)"
-  as_root tools/engine.sh remove
+  own_engine remove
 fi
+return_socket
 say "Removing generated files"
 find inventories/lab -type l -delete
 rm -rf .lab .venv .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis tests/output inventories/{bare,demo,e2e-*} inventories/lab/pki examples/pipeline/source/*/node_modules examples/pipeline/source/*/dist \
   inventories/lab/generated.yml inventories/lab/group_vars/all/images.yml inventories/lab/group_vars/all/vault.yml novacorrente-platform-*.tar.gz
 find . -path ./.git -prune -o -name __pycache__ -type d -prune -exec rm -rf {} +
-say "Left in place: OS packages that were installed"
+say "Left in place: OS packages that were installed, and Docker's service if it is one of them"

@@ -6,6 +6,7 @@ export LAB_STATE=${LAB_STATE:-/var/lib/novacorrente-lab}
 export LAB_RUN=${LAB_RUN:-/run/novacorrente-lab}
 export LAB_BRIDGE_ADDRESS=${LAB_BRIDGE_ADDRESS:-198.19.255.1/24}
 lab_socket=unix://$LAB_RUN/docker.sock
+machine_socket=/var/run/docker.sock
 uv_version=0.13.9
 umask 022
 
@@ -31,3 +32,30 @@ is_ours() { # PID PROGRAM
 }
 
 answers() { timeout 15 docker -H "$1" version --format '{{.Server.Version}}' >/dev/null 2>&1; }
+
+# Runs tools/engine.sh as root. sudo would drop the lab's variables.
+own_engine() {
+  as_root env LAB_STATE="$LAB_STATE" LAB_RUN="$LAB_RUN" LAB_BRIDGE_ADDRESS="$LAB_BRIDGE_ADDRESS" \
+    "$root/tools/engine.sh" "$@"
+}
+
+# Gives the socket of the machine's engine to this user, if the lab is to use it and only root may.
+# The group docker would need a new login, and would last. The socket is root's again after a reboot.
+borrow_socket() {
+  case "${DOCKER_HOST:-}" in
+    '') [ "${LAB_ENGINE:-}" != own ] || return 0 ;;
+    "unix://$machine_socket") ;;
+    *) return 0 ;;
+  esac
+  if [ ! -S "$machine_socket" ] || [ -w "$machine_socket" ] || ! command -v docker >/dev/null; then return 0; fi
+  say "Making $(id -un) the owner of $machine_socket, until the next reboot or \`make clean\`."
+  say "Whoever can use Docker can become root without a password."
+  as_root chown "$(id -u)" "$machine_socket"
+}
+
+# Undoes borrow_socket. The socket of a rootless engine is behind a link, and stays the user's.
+return_socket() {
+  if [ "$(id -u)" = 0 ] || [ -L "$machine_socket" ] || [ ! -O "$machine_socket" ]; then return 0; fi
+  say "Giving $machine_socket back to root"
+  as_root chown 0 "$machine_socket"
+}

@@ -7,7 +7,8 @@
 # Can be repeated and interrupted; says nothing and takes a second where there is nothing to do.
 # `test` adds what only tests need, `servers` rsyslog and strace, and `vm` QEMU.
 # An engine that answers on DOCKER_HOST or the machine's socket is used as it is, otherwise (or with LAB_ENGINE=own) one is
-# started for the lab alone. What other tools need to know is written to .cache/env.
+# started for the lab alone. An ordinary user needs sudo, and is told what changes on the machine.
+# What other tools need to know is written to .cache/env.
 set -euo pipefail
 # shellcheck source=tools/lab-env.sh
 . "$(dirname "$0")/lab-env.sh"
@@ -33,6 +34,17 @@ apt_update() {
   done
   fail "apt-get update failed six times. The end of $log:
 $(tail -n 15 "$log")"
+}
+
+# Debian enables and starts the services of a new package, unless a preset says otherwise. Tests need only the programs.
+# A preset counts only for a first installation, and one in /run does not outlast a reboot.
+preset=/run/systemd/system-preset/00-novacorrente-lab.preset
+keep_services_off() {
+  [ -d /run/systemd/system ] || return 0
+  local units=('redis-*' 'prometheus*' haproxy.service rsyslog.service)
+  [ "${LAB_ENGINE:-}" != own ] || units+=(docker.service docker.socket containerd.service)
+  as_root mkdir -p "${preset%/*}"
+  printf 'disable %s\n' "${units[@]}" | as_root tee "$preset" >/dev/null
 }
 
 packages() {
@@ -70,6 +82,10 @@ packages() {
   mkdir -p .cache
   log=$root/.cache/apt.log
   : >"$log"
+  if [[ " ${missing[*]} " = *" docker.io "* && -d /run/systemd/system && ${LAB_ENGINE:-} != own ]]; then
+    say "Docker becomes a service of this machine. It turns on IP forwarding, and adds firewall rules."
+  fi
+  keep_services_off
   if [ -n "$(dpkg --audit 2>/dev/null)" ]; then as_root dpkg --configure -a >>"$log" 2>&1 || true; fi
   apt_update
   # Debian 13 has the client and its builder in packages of their own.
@@ -84,6 +100,7 @@ packages() {
   done
   wait "$pid" || fail "apt-get install failed. The end of $log:
 $(tail -n 15 "$log")"
+  [ ! -e "$preset" ] || as_root rm "$preset"
 }
 
 # --- Python ----------------------------------------------------------------------------------------------------------
@@ -136,6 +153,7 @@ clients() {
   fi
   # Tests have home directories of their own, so the plugin goes where the client looks for every user.
   if ! docker buildx version >/dev/null 2>&1; then
+    say "Adding /usr/local/lib/docker/cli-plugins/docker-buildx"
     as_root install -D "$prefix/bin/docker-buildx" /usr/local/lib/docker/cli-plugins/docker-buildx
   fi
 }
@@ -147,8 +165,8 @@ engine_address() {
   if [ -n "${DOCKER_HOST:-}" ] && [ "$DOCKER_HOST" != "$lab_socket" ]; then
     answers "$DOCKER_HOST" || fail "DOCKER_HOST is $DOCKER_HOST, but no engine answers there. Start it, or unset DOCKER_HOST."
     echo "$DOCKER_HOST"
-  elif [ "${LAB_ENGINE:-}" != own ] && [ "${DOCKER_HOST:-}" != "$lab_socket" ] && [ -S /var/run/docker.sock ] && answers unix:///var/run/docker.sock; then
-    echo unix:///var/run/docker.sock
+  elif [ "${LAB_ENGINE:-}" != own ] && [ "${DOCKER_HOST:-}" != "$lab_socket" ] && [ -S "$machine_socket" ] && answers "unix://$machine_socket"; then
+    echo "unix://$machine_socket"
   elif answers "$lab_socket"; then
     echo "$lab_socket"
   else
@@ -162,31 +180,33 @@ engine() {
     engine=$address
     return
   fi
-  if [ "${LAB_ENGINE:-}" != own ] && [ -S /var/run/docker.sock ] && [ ! -w /var/run/docker.sock ] && as_root timeout 15 docker -H unix:///var/run/docker.sock version >/dev/null 2>&1; then
-    fail "A Docker engine runs on this machine, but not for $(id -un). Run as root, join the group docker, or set LAB_ENGINE=own for an engine of the lab's own."
-  fi
   say "Starting a Docker engine for the lab ($LAB_STATE/docker)"
-  as_root "$root/tools/engine.sh" start "$(id -u):$(id -g)"
+  own_engine start "$(id -u):$(id -g)"
   answers "$lab_socket" || fail "The lab's engine does not answer on $lab_socket. The end of $LAB_STATE/dockerd.log:
 $(as_root tail -n 15 "$LAB_STATE/dockerd.log")"
   engine=$lab_socket
 }
 
 python=$(find_python)
+borrow_socket
 packages
+# The packages may have brought an engine.
+borrow_socket
 virtual_environment
 clients
 engine
 
 # Caches and image layouts belong to whoever builds the lab.
-if [ ! -w "$LAB_STATE" ]; then
-  as_root mkdir -p "$LAB_STATE"
+if [ ! -w "$LAB_STATE" ] || { [ -e "$LAB_STATE/images" ] && [ ! -w "$LAB_STATE/images" ]; }; then
+  say "Making $(id -un) the owner of $LAB_STATE, for the lab's images"
+  as_root mkdir -p "$LAB_STATE/images"
   as_root chown "$(id -u):$(id -g)" "$LAB_STATE"
+  as_root chown -R "$(id -u):$(id -g)" "$LAB_STATE/images"
 fi
 mkdir -p .cache
 # Python keeps what it has compiled, whatever the machine says: ansible-playbook starts five times as fast then.
 environment="export DOCKER_HOST='$engine' LAB_STATE='$LAB_STATE' LAB_RUN='$LAB_RUN' DOCKER_BUILDKIT=1
-export PATH='$root/.venv/bin:$root/.cache/clients/bin':\"\$PATH\"
+export PATH='$root/.venv/bin:$root/.cache/clients/bin':\"\$PATH\":/usr/sbin:/sbin
 unset PYTHONDONTWRITEBYTECODE"
 [ "$(cat .cache/env 2>/dev/null)" = "$environment" ] || printf '%s\n' "$environment" >.cache/env
 [ $((SECONDS - began)) -lt 5 ] || say "Set up in $((SECONDS - began)) s"
