@@ -7,7 +7,6 @@ export LAB_RUN=${LAB_RUN:-/run/novacorrente-lab}
 export LAB_BRIDGE_ADDRESS=${LAB_BRIDGE_ADDRESS:-198.19.255.1/24}
 lab_socket=unix://$LAB_RUN/docker.sock
 machine_socket=/var/run/docker.sock
-uv_version=0.13.9
 umask 022
 
 say() { printf '  %s\n' "$*"; }

@@ -58,9 +58,6 @@ packages() {
   elif ! engine_address >/dev/null && ! PATH="$PATH:/usr/sbin:/sbin" command -v dockerd >/dev/null; then
     want+=(docker.io iptables)
   fi
-  if ! "$python" -c 'import ensurepip, venv' 2>/dev/null; then
-    want+=("$(basename "$(readlink -f "$(command -v "$python")")")-venv")
-  fi
   if [ "$purpose" = test ] && [ ! -e /usr/bin/chromium ] && [ ! -e /usr/bin/chromium-browser ] && [ ! -e /snap/bin/chromium ]; then
     case "$(. /etc/os-release && echo "$ID")" in
       ubuntu) want+=(chromium-browser) ;;
@@ -101,42 +98,6 @@ packages() {
   wait "$pid" || fail "apt-get install failed. The end of $log:
 $(tail -n 15 "$log")"
   [ ! -e "$preset" ] || as_root rm "$preset"
-}
-
-# --- Python ----------------------------------------------------------------------------------------------------------
-
-# The distribution's build comes first: it is optimized, and one from pyenv by default is not.
-find_python() {
-  local name
-  for name in /usr/bin/python3 python3 python3.13 python3.12 python3.11 python3.14; do
-    if command -v "$name" >/dev/null && "$name" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
-      echo "$name"
-      return
-    fi
-  done
-  fail "Python 3.11 or newer is needed; found $(python3 --version 2>&1 || echo none). On Ubuntu 22.04: apt-get install python3.11 python3.11-venv"
-}
-
-virtual_environment() {
-  local stamp
-  stamp="$(sha256sum <requirements.txt | cut -c 1-32) $("$python" -V)"
-  if [ -x .venv/bin/ansible-playbook ] && [ "$(cat .venv/.stamp 2>/dev/null)" = "$stamp" ]; then return; fi
-  say "Installing the virtual environment .venv from requirements.txt"
-  export UV_CACHE_DIR=$root/.cache/uv UV_SYSTEM_CERTS=1 UV_LINK_MODE=hardlink UV_NO_PROGRESS=1 UV_HTTP_TIMEOUT=120
-  local uv=$root/.cache/tools/bin/uv
-  if [ "$("$uv" --version 2>/dev/null | cut -d ' ' -f 2)" != "$uv_version" ]; then
-    rm -rf .cache/tools
-    "$python" -m venv .cache/tools
-    .cache/tools/bin/python -m pip install --quiet --disable-pip-version-check --retries 10 "uv==$uv_version"
-  fi
-  # The stamp goes first: an interrupted installation must not look like a finished one.
-  rm -f .venv/.stamp
-  if ! .venv/bin/python -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
-    rm -rf .venv
-    "$uv" venv --quiet --python "$(command -v "$python")" .venv
-  fi
-  "$uv" pip sync --quiet --python .venv/bin/python requirements.txt
-  echo "$stamp" >.venv/.stamp
 }
 
 # --- BuildKit and skopeo -----------------------------------------------------------------------------------------------
@@ -187,12 +148,12 @@ $(as_root tail -n 15 "$LAB_STATE/dockerd.log")"
   engine=$lab_socket
 }
 
-python=$(find_python)
+python=$(tools/find-python)
 borrow_socket
 packages
 # The packages may have brought an engine.
 borrow_socket
-virtual_environment
+"$python" tools/python_packages.py lab
 clients
 engine
 
@@ -203,10 +164,5 @@ if [ ! -w "$LAB_STATE" ] || { [ -e "$LAB_STATE/images" ] && [ ! -w "$LAB_STATE/i
   as_root chown "$(id -u):$(id -g)" "$LAB_STATE"
   as_root chown -R "$(id -u):$(id -g)" "$LAB_STATE/images"
 fi
-mkdir -p .cache
-# Python keeps what it has compiled, whatever the machine says: ansible-playbook starts five times as fast then.
-environment="export DOCKER_HOST='$engine' LAB_STATE='$LAB_STATE' LAB_RUN='$LAB_RUN' DOCKER_BUILDKIT=1
-export PATH='$root/.venv/bin:$root/.cache/clients/bin':\"\$PATH\":/usr/sbin:/sbin
-unset PYTHONDONTWRITEBYTECODE"
-[ "$(cat .cache/env 2>/dev/null)" = "$environment" ] || printf '%s\n' "$environment" >.cache/env
+DOCKER_HOST=$engine "$python" tools/shell_environment.py lab
 [ $((SECONDS - began)) -lt 5 ] || say "Set up in $((SECONDS - began)) s"
