@@ -45,12 +45,14 @@
         that:
           - __secrets_password_file is ansible.builtin.file
           - __secrets_password | length >= 20
+          - inventory_dir | basename not in ['prod', 'staging']
+            or __secrets_password_file | realpath != (inventory_dir ~ '/../../.lab/vault-password') | realpath
           - __secrets_file is not ansible.builtin.exists or __secrets_rewritten
           # What is encrypted by itself is no template any more.
           - not __secrets_rewritten or lookup('ansible.builtin.file', __secrets_file) is not search('{[%{]')
         fail_msg: >-
           Nothing was written. PLATFORM_VAULT_PASSWORD_FILE ('{{ __secrets_password_file }}') must name a file with a password of 20 or more characters
-          (openssl rand -base64 32), and {{ __secrets_file }} must not exist yet (ansible-vault edit changes an existing one).
+          (openssl rand -base64 32) that is not the lab's, and {{ __secrets_file }} must not exist yet (ansible-vault edit changes an existing one).
           For secrets_singly it may, without templates: move these to another file.
         quiet: true
 

@@ -14,7 +14,7 @@ from .._apps.load import Inventory, survey
 from .._base.values import plain
 from .._catalog.catalog import Catalog, managed_hosts
 from .._secrets.files import SOPS_FILE, VAULT_FILE, VaultFile
-from .._secrets.password import Passwords
+from .._secrets.password import Passwords, refuse_lab_password
 from .._validation.wording import listing, quantity
 from . import images
 from .deployed_secrets import required_secrets
@@ -108,7 +108,7 @@ def check_vault(directory: str, secrets: t.Sequence[str], loader: t.Any) -> None
     if os.path.exists(os.path.join(directory, SOPS_FILE)):
         raise AnsibleError(f"{SOPS_FILE} lacks {listing(secrets)}. Add each with `corrente secrets set NAME`.")
     if not os.path.lexists(path):
-        passwords.for_new_vault()
+        refuse_lab_password(directory, passwords.for_new_vault())
     elif not passwords.is_own(VaultFile(path, loader).password()):
         cause = f"{path} is encrypted with the lab's password, or with the one that stands for none."
         raise AnsibleError(f"{cause} Change it with `ansible-vault rekey`, and set PLATFORM_VAULT_PASSWORD_FILE.")

@@ -31,6 +31,17 @@ def content_of(path: str) -> bytes | None:
         return None
 
 
+def refuse_lab_password(directory: str, password: bytes) -> None:
+    """Raises AnsibleError if prod or staging would get the password of the lab in the same clone.
+
+    The demo tells its user to name that password, and `make clean` deletes it.
+    """
+    name = os.path.basename(directory)
+    if name in ("prod", "staging") and password == content_of(os.path.join(directory, "..", "..", LAB_FILE)):
+        advice = "Run tools/install, and then `. .cache/env`."
+        raise AnsibleError(f"{VARIABLE} names the lab's password, which is not for {name}. {advice}")
+
+
 @dataclasses.dataclass(frozen=True)
 class Passwords:
     """Ansible has the ``known`` ones. ``named`` is the content of the ``file`` in PLATFORM_VAULT_PASSWORD_FILE."""

@@ -106,6 +106,16 @@ def test_files_that_get_no_new_secret(tmp_path, loader, name, content, message):
         missing.check_vault(str(tmp_path), ["new"], loader)
 
 
+@pytest.mark.parametrize("name", ["prod", "staging"])
+def test_only_the_labs_inventories_get_its_password(tmp_path, monkeypatch, name):
+    files_of_clone = {f"inventories/{each}/hosts.yml": "" for each in (name, "demo")}
+    write_files(tmp_path, {".lab/vault-password": LAB.decode(), **files_of_clone})
+    monkeypatch.setattr(Passwords, "of_run", lambda _loader: Passwords([LAB], "file", LAB, [LAB]))
+    missing.check_vault(f"{tmp_path}/inventories/demo", ["new"], None)
+    with pytest.raises(AnsibleError, match=f"the lab's password, which is not for {name}"):
+        missing.check_vault(f"{tmp_path}/inventories/{name}", ["new"], None)
+
+
 @pytest.mark.parametrize("singly", [False, True])
 def test_a_vault_keeps_what_it_has(tmp_path, loader, singly):
     path, before = tmp_path / "vault.yml", {"old": "{{ no template", "port": 1, "keys": ["a", {"b": None}]}
