@@ -28,6 +28,11 @@ def collection() -> pathlib.Path:
     return collections() / "ansible_collections" / "novacorrente" / "platform"
 
 
+def version() -> str:
+    """Reads the version from galaxy.yml, since a checkout has no package's metadata."""
+    return (collection() / "galaxy.yml").read_text(encoding="utf-8").partition("\nversion: ")[2].partition("\n")[0]
+
+
 def cache_directory() -> pathlib.Path:
     return pathlib.Path(os.environ.get("XDG_CACHE_HOME") or pathlib.Path.home() / ".cache", "corrente")
 

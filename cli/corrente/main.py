@@ -86,7 +86,7 @@ class Verbs(click.Group):
 
 
 @click.group(cls=Verbs, context_settings={"help_option_names": ["-h", "--help"], "max_content_width": 110})
-@click.version_option(package_name="corrente")
+@click.version_option(installation.version())
 @common_options
 def corrente() -> None:
     """Run your applications, and the data behind them, on your own hosts.
