@@ -49,7 +49,7 @@ def typed(command: str, given: str = "", succeeds: bool = True) -> support.Run:
     """Runs a line of the manual on the demo, and keeps its output in tests/output/owner.log."""
     command = command.replace("inventories/prod", "inventories/demo")
     environment = support.environment(**DEMO.environment(), CORRENTE_ENVIRONMENT=DEMO.inventory.name)
-    environment["PATH"] = f"{support.REPO}/tools:{environment['PATH']}"
+    environment["PATH"] = f"{support.REPO}/.cache/bin:{environment['PATH']}"
     began, output = time.monotonic(), {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT, "text": True}
     done = subprocess.run(command, shell=True, cwd=support.REPO, env=environment, input=given, timeout=2400, **output)
     run = support.Run(done.returncode, done.stdout, time.monotonic() - began)
