@@ -134,12 +134,21 @@ class LabEngine:
             check_duplicate=True,
         )
 
+    def create(self, arguments: dict[str, t.Any]) -> None:
+        """Create a host. An engine that lacks a capability, as inside a container, may refuse to drop it."""
+        try:
+            self.api.create_container(**arguments)
+        except APIError as error:
+            if "invalid CapDrop: capability not supported" not in str(error):
+                raise
+            self.api.create_container(**{**arguments, "host_config": {**arguments["host_config"], "CapDrop": []}})
+
     def boot(self, lab: hosts.Lab, machine: hosts.Machine, plan: hosts.Plan, seconds: int) -> dict[str, str]:
         """Create and start what the plan names. Returns the SSH key of every host, once it accepts logins."""
 
         def boot_one(host: str) -> str:
             if host in plan.create:
-                self.api.create_container(**hosts.create_arguments(lab, machine, host))
+                self.create(hosts.create_arguments(lab, machine, host))
             if host in plan.create or host in plan.start:
                 self.api.start(lab.container(host))
             return self.host_key(lab.container(host), seconds)
