@@ -21,10 +21,8 @@ import urllib.request
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent
 # For a Python without ensurepip, such as Debian's without python3-venv. pip runs from its wheel.
-PIP_URL = (
-    "https://files.pythonhosted.org/packages/f3/6e/1736e5b4ae2b778ef2f81c47d797de9f891d4d8acb047a24ca37a60294dd/"
-    "pip-26.2.1-py3-none-any.whl"
-)
+PIP_FOLDER = "f3/6e/1736e5b4ae2b778ef2f81c47d797de9f891d4d8acb047a24ca37a60294dd"
+PIP_URL = f"https://files.pythonhosted.org/packages/{PIP_FOLDER}/pip-26.2.1-py3-none-any.whl"
 PIP_SHA256 = "71138adf1f4ca900cdb7d289c21b7494329f2332b6d85f0e1c42108c0384ed3e"
 UV_SETTINGS = {"UV_SYSTEM_CERTS": "1", "UV_LINK_MODE": "hardlink", "UV_NO_PROGRESS": "1", "UV_HTTP_TIMEOUT": "120"}
 
