@@ -25,7 +25,8 @@ class Installed:
         self.variables = self.machine.variables()
         for name in ("ANSIBLE_COLLECTIONS_PATH", "PYTHONPATH"):
             self.variables.pop(name, None)
-        self.variables["PATH"] = ":".join(path for path in os.environ["PATH"].split(":") if path != str(projects.BIN))
+        of_checkout = (str(projects.BIN), str(support.REPO / ".cache/bin"))
+        self.variables["PATH"] = ":".join(path for path in os.environ["PATH"].split(":") if path not in of_checkout)
 
     def words(self, *words, environment="prod"):
         # A test run in the background ignores Ctrl-C.

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 import os
 import pathlib
@@ -74,6 +75,12 @@ def machine(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
     links = {f"/proc/{name}/exe": name for name in machine.programs}
     monkeypatch.setattr(os, "readlink", lambda path, **options: machine.programs[links[path]] if path in links else readlink(path, **options))
     return machine
+
+
+@pytest.fixture
+def run_module(run_module, tmp_path):
+    """Keeps the module's journal out of this machine's /srv."""
+    return functools.partial(run_module, root=str(tmp_path))
 
 
 def test_a_host_that_waits_for_nothing_is_left_alone(machine: Machine, run_module):

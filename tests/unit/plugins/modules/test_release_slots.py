@@ -19,8 +19,9 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.missed
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 
+ME = f"{os.getuid()}:{os.getgid()}"
 DEFAULTS: dict[str, t.Any] = {
-    "tier": "api", "owner": "0", "directories": [], "images": [], "validate": [], "reload": [], "services": ["api"], "slots": {"a": 8001, "b": 8002},
+    "tier": "api", "owner": ME, "directories": [], "images": [], "validate": [], "reload": [], "services": ["api"], "slots": {"a": 8001, "b": 8002},
     "release": None, "set": None, "restarted_since": None, "wait_timeout": 1, "keep_releases": 3,
 }  # fmt: skip
 # What the name of a container begins with until it has taken the place of another one: that one's ID.
@@ -483,7 +484,7 @@ def test_only_an_application_takes_over_from_another_user_and_only_without_data(
     try:
         member.check_owner(member.seen([]))
     except TreeError as error:
-        assert is_refused and "runs as '0'" in str(error)
+        assert is_refused and f"runs as '{ME}'" in str(error)
     else:
         assert not is_refused
 

@@ -141,7 +141,6 @@ def test_a_replaced_series_is_kept_until_nothing_uses_it(host, tmp_path):
     assert stored_series() == []
 
 
-@pytest.mark.skipif(os.geteuid() != 0, reason="the journal belongs to root")
 def test_what_a_dead_rollout_left_delays_renewal_for_an_hour_only(tmp_path):
     assert not rollout_is_active(str(tmp_path), time.time())
     Journal(str(tmp_path)).begin("drain", "haproxy", "test")
