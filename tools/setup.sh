@@ -7,7 +7,8 @@
 # Can be repeated and interrupted; says nothing and takes a second where there is nothing to do.
 # `test` adds what only tests need, `servers` rsyslog and strace, and `vm` QEMU.
 # An engine that answers on DOCKER_HOST or the machine's socket is used as it is, otherwise (or with LAB_ENGINE=own) one is
-# started for the lab alone. What other tools need to know is written to .cache/env.
+# started for the lab alone. An ordinary user needs sudo, and is told what changes on the machine.
+# What other tools need to know is written to .cache/env.
 set -euo pipefail
 # shellcheck source=tools/lab-env.sh
 . "$(dirname "$0")/lab-env.sh"
@@ -35,6 +36,17 @@ apt_update() {
 $(tail -n 15 "$log")"
 }
 
+# Debian enables and starts the services of a new package, unless a preset says otherwise. Tests need only the programs.
+# A preset counts only for a first installation, and one in /run does not outlast a reboot.
+preset=/run/systemd/system-preset/00-novacorrente-lab.preset
+keep_services_off() {
+  [ -d /run/systemd/system ] || return 0
+  local units=('redis-*' 'prometheus*' haproxy.service rsyslog.service)
+  [ "${LAB_ENGINE:-}" != own ] || units+=(docker.service docker.socket containerd.service)
+  as_root mkdir -p "${preset%/*}"
+  printf 'disable %s\n' "${units[@]}" | as_root tee "$preset" >/dev/null
+}
+
 packages() {
   command -v dpkg-query >/dev/null || fail "This machine has no dpkg. The lab needs Debian 12 or 13."
   local want=(ca-certificates curl iproute2 openssh-client mmdebstrap debian-archive-keyring skopeo xz-utils age) missing=() name
@@ -45,9 +57,6 @@ packages() {
     want+=(docker.io iptables)
   elif ! engine_address >/dev/null && ! PATH="$PATH:/usr/sbin:/sbin" command -v dockerd >/dev/null; then
     want+=(docker.io iptables)
-  fi
-  if ! "$python" -c 'import ensurepip, venv' 2>/dev/null; then
-    want+=("$(basename "$(readlink -f "$(command -v "$python")")")-venv")
   fi
   if [ "$purpose" = test ] && [ ! -e /usr/bin/chromium ] && [ ! -e /usr/bin/chromium-browser ] && [ ! -e /snap/bin/chromium ]; then
     case "$(. /etc/os-release && echo "$ID")" in
@@ -70,6 +79,10 @@ packages() {
   mkdir -p .cache
   log=$root/.cache/apt.log
   : >"$log"
+  if [[ " ${missing[*]} " = *" docker.io "* && -d /run/systemd/system && ${LAB_ENGINE:-} != own ]]; then
+    say "Docker becomes a service of this machine. It turns on IP forwarding, and adds firewall rules."
+  fi
+  keep_services_off
   if [ -n "$(dpkg --audit 2>/dev/null)" ]; then as_root dpkg --configure -a >>"$log" 2>&1 || true; fi
   apt_update
   # Debian 13 has the client and its builder in packages of their own.
@@ -84,42 +97,7 @@ packages() {
   done
   wait "$pid" || fail "apt-get install failed. The end of $log:
 $(tail -n 15 "$log")"
-}
-
-# --- Python ----------------------------------------------------------------------------------------------------------
-
-# The distribution's build comes first: it is optimized, and one from pyenv by default is not.
-find_python() {
-  local name
-  for name in /usr/bin/python3 python3 python3.13 python3.12 python3.11 python3.14; do
-    if command -v "$name" >/dev/null && "$name" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
-      echo "$name"
-      return
-    fi
-  done
-  fail "Python 3.11 or newer is needed; found $(python3 --version 2>&1 || echo none). On Ubuntu 22.04: apt-get install python3.11 python3.11-venv"
-}
-
-virtual_environment() {
-  local stamp
-  stamp="$(sha256sum <requirements.txt | cut -c 1-32) $("$python" -V)"
-  if [ -x .venv/bin/ansible-playbook ] && [ "$(cat .venv/.stamp 2>/dev/null)" = "$stamp" ]; then return; fi
-  say "Installing the virtual environment .venv from requirements.txt"
-  export UV_CACHE_DIR=$root/.cache/uv UV_SYSTEM_CERTS=1 UV_LINK_MODE=hardlink UV_NO_PROGRESS=1 UV_HTTP_TIMEOUT=120
-  local uv=$root/.cache/tools/bin/uv
-  if [ "$("$uv" --version 2>/dev/null | cut -d ' ' -f 2)" != "$uv_version" ]; then
-    rm -rf .cache/tools
-    "$python" -m venv .cache/tools
-    .cache/tools/bin/python -m pip install --quiet --disable-pip-version-check --retries 10 "uv==$uv_version"
-  fi
-  # The stamp goes first: an interrupted installation must not look like a finished one.
-  rm -f .venv/.stamp
-  if ! .venv/bin/python -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null; then
-    rm -rf .venv
-    "$uv" venv --quiet --python "$(command -v "$python")" .venv
-  fi
-  "$uv" pip sync --quiet --python .venv/bin/python requirements.txt
-  echo "$stamp" >.venv/.stamp
+  [ ! -e "$preset" ] || as_root rm "$preset"
 }
 
 # --- BuildKit and skopeo -----------------------------------------------------------------------------------------------
@@ -136,7 +114,8 @@ clients() {
   fi
   # Tests have home directories of their own, so the plugin goes where the client looks for every user.
   if ! docker buildx version >/dev/null 2>&1; then
-    as_root install -D "$prefix/bin/docker-buildx" /usr/local/lib/docker/cli-plugins/docker-buildx
+    say "Adding /usr/local/lib/docker/cli-plugins/docker-buildx"
+    as_root /usr/bin/install -D "$prefix/bin/docker-buildx" /usr/local/lib/docker/cli-plugins/docker-buildx
   fi
 }
 
@@ -147,8 +126,8 @@ engine_address() {
   if [ -n "${DOCKER_HOST:-}" ] && [ "$DOCKER_HOST" != "$lab_socket" ]; then
     answers "$DOCKER_HOST" || fail "DOCKER_HOST is $DOCKER_HOST, but no engine answers there. Start it, or unset DOCKER_HOST."
     echo "$DOCKER_HOST"
-  elif [ "${LAB_ENGINE:-}" != own ] && [ "${DOCKER_HOST:-}" != "$lab_socket" ] && [ -S /var/run/docker.sock ] && answers unix:///var/run/docker.sock; then
-    echo unix:///var/run/docker.sock
+  elif [ "${LAB_ENGINE:-}" != own ] && [ "${DOCKER_HOST:-}" != "$lab_socket" ] && [ -S "$machine_socket" ] && answers "unix://$machine_socket"; then
+    echo "unix://$machine_socket"
   elif answers "$lab_socket"; then
     echo "$lab_socket"
   else
@@ -162,31 +141,28 @@ engine() {
     engine=$address
     return
   fi
-  if [ "${LAB_ENGINE:-}" != own ] && [ -S /var/run/docker.sock ] && [ ! -w /var/run/docker.sock ] && as_root timeout 15 docker -H unix:///var/run/docker.sock version >/dev/null 2>&1; then
-    fail "A Docker engine runs on this machine, but not for $(id -un). Run as root, join the group docker, or set LAB_ENGINE=own for an engine of the lab's own."
-  fi
   say "Starting a Docker engine for the lab ($LAB_STATE/docker)"
-  as_root "$root/tools/engine.sh" start "$(id -u):$(id -g)"
+  own_engine start "$(id -u):$(id -g)"
   answers "$lab_socket" || fail "The lab's engine does not answer on $lab_socket. The end of $LAB_STATE/dockerd.log:
 $(as_root tail -n 15 "$LAB_STATE/dockerd.log")"
   engine=$lab_socket
 }
 
-python=$(find_python)
+python=$(tools/find-python)
+borrow_socket
 packages
-virtual_environment
+# The packages may have brought an engine.
+borrow_socket
+"$python" tools/python_packages.py lab
 clients
 engine
 
 # Caches and image layouts belong to whoever builds the lab.
-if [ ! -w "$LAB_STATE" ]; then
-  as_root mkdir -p "$LAB_STATE"
+if [ ! -w "$LAB_STATE" ] || { [ -e "$LAB_STATE/images" ] && [ ! -w "$LAB_STATE/images" ]; }; then
+  say "Making $(id -un) the owner of $LAB_STATE, for the lab's images"
+  as_root mkdir -p "$LAB_STATE/images"
   as_root chown "$(id -u):$(id -g)" "$LAB_STATE"
+  as_root chown -R "$(id -u):$(id -g)" "$LAB_STATE/images"
 fi
-mkdir -p .cache
-# Python keeps what it has compiled, whatever the machine says: ansible-playbook starts five times as fast then.
-environment="export DOCKER_HOST='$engine' LAB_STATE='$LAB_STATE' LAB_RUN='$LAB_RUN' DOCKER_BUILDKIT=1
-export PATH='$root/.venv/bin:$root/.cache/clients/bin':\"\$PATH\"
-unset PYTHONDONTWRITEBYTECODE"
-[ "$(cat .cache/env 2>/dev/null)" = "$environment" ] || printf '%s\n' "$environment" >.cache/env
+DOCKER_HOST=$engine "$python" tools/shell_environment.py lab
 [ $((SECONDS - began)) -lt 5 ] || say "Set up in $((SECONDS - began)) s"
