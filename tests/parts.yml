@@ -228,6 +228,12 @@ owner-rare:
   lane: alone
   minutes: 33
   rare: true
+shipped:
+  run: pytest tests/e2e/shipped
+  lane: alone
+  minutes: 35
+  rare: true
+  paths: [inventories/prod, inventories/README.md, tools/install, images, "examples/pipeline/source/*/Dockerfile"]
 upgrade-owner:
   run: pytest tests/e2e/upgrade/test_owners_system.py
   lane: alone

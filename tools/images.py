@@ -133,7 +133,12 @@ DEBIAN_12 = Image(
     f"{PREFIX}/host-debian12:latest",
     siblings=("lab-host",),
 )
-IMAGES = {image.name: image for image in [*BASES, HOST, DEBIAN_12, *PRODUCTS, *STORES, *OPTIONAL]}
+# For the test of what is shipped.
+WORLD = [
+    Image(name, ROOT / "tests/images" / name, f"{PREFIX}/{name}:latest", siblings=siblings)
+    for name, siblings in {"stock-machine": ("lab-host",), "internet": ()}.items()
+]
+IMAGES = {image.name: image for image in [*BASES, HOST, DEBIAN_12, *WORLD, *PRODUCTS, *STORES, *OPTIONAL]}
 
 _print_lock = threading.Lock()
 

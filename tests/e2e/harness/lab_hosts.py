@@ -23,7 +23,7 @@ NINE = yaml.safe_load((support.REPO / "roles/lab/defaults/main.yml").read_text()
 SHARED = {*DEMO, *NINE}
 # This machine, as the hosts see it.
 CONTROLLER = "198.18.0.1"
-IMAGES = {"debian12": "host-debian12", "debian13": "host"}
+IMAGES = {"debian12": "host-debian12", "debian13": "host", "stock": "stock-machine"}
 
 
 def docker(*arguments: str, timeout: float = 300) -> str:
