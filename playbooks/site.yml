@@ -40,6 +40,7 @@
 
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
+  vars: {__validate_deploys: true}
 
 - name: Check new images
   import_playbook: internal/image_gate.yml

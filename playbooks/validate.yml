@@ -36,8 +36,22 @@
         - validate_online | default(true) | bool
         - not rollout_only | default('') or validate_checked.error_count > 0 or inventory_hostname in lookup('novacorrente.platform.rollout', 'concerned')
 
+    # Only a deployment may change a host, even for a moment. It validates twice if it builds images.
+    - name: Try a new virtual address on the edge hosts
+      novacorrente.platform.address_test:
+      become: true
+      throttle: 1
+      register: __validate_address
+      when:
+        - __validate_deploys | default(false) and not ansible_check_mode
+        - "'edge' in validate_asked and __validate_address.outcome is not defined"
+
     - name: Report what was found
       novacorrente.platform.validate:
-        checked: "{{ validate_checked }}"
+        checked: "{{ validate_checked | combine({'findings': __address_findings}, list_merge='append') }}"
         preflight: "{{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', hostvars) | map(attribute='validate_asked', default={}))) }}"
       run_once: true
+      vars:
+        __address_findings: >-
+          {{ ansible_play_hosts_all | map('extract', hostvars) | map(attribute='__validate_address.findings', default=[])
+             | flatten }}

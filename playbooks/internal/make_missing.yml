@@ -41,6 +41,7 @@
   import_playbook: ../validate.yml
   vars:
     __validate_before_images: true
+    __validate_deploys: true
     __validate_hosts: "{{ lookup('novacorrente.platform.state', 'missing images') }}"
 
 - name: Build and lock the images

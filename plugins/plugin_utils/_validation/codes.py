@@ -68,6 +68,8 @@ CODES: dict[str, Code] = {
     "VIP_OTHER_NETWORK": Code(WARNING, False, "The virtual address does not seem to be in the network of the edge hosts."),
     "VIP_LOCAL": Code(ERROR, False, "A setting needs a virtual address that other hosts reach, not the local one."),
     "VIP_CHANGED": Code(ERROR, True, "Several edge hosts would change their virtual address, or one would lose it."),
+    "VIP_IN_USE": Code(ERROR, True, "Another machine answers at the new virtual address."),
+    "VIP_NOT_DELIVERED": Code(ERROR, True, "The network does not let an edge host hold the new virtual address."),
     "SITE_ADDRESS_CLOSED": Code(ERROR, True, "An edge host's own address would be closed while visitors may use it."),
     "SETTING_SUPERSEDED": Code(WARNING, False, "A setting for one host is in the way on three or more."),
     "NETWORK_INVALID": Code(ERROR, False, "A network is not in CIDR form."),
