@@ -3,7 +3,7 @@
 # before the first deployment, and replace each change-me.
 all:
   vars:
-    # A free address in the network of the edge hosts, and the name that points at it.
+    # A virtual address or a load balancer's (inventories/README.md#the-way-to-the-site), and the name that points at it.
     platform_vip: change-me
     platform_domain: change-me
     # Set this to true if you accept the terms of Let's Encrypt (https://letsencrypt.org/repository/).

@@ -3,15 +3,27 @@
 #   ansible-playbook site.yml -i inventories/staging
 all:
   hosts:
-    # Debian 13 with 10 GiB of memory each. You need to reach them by SSH, as a user with sudo.
+    # Debian 13 with 10 GiB of memory and 40 GiB of disk each. You log in by SSH, and sudo asks for no password.
     # If a host's own address is another than that for SSH, add platform_address.
     node1: {ansible_host: change-me, platform_zone: a}
     node2: {ansible_host: change-me, platform_zone: b}
     node3: {ansible_host: change-me, platform_zone: c}
   vars:
-    # A free address in the hosts' network. It moves to an edge host that works.
+    # The way to the site. Choose one of three: inventories/README.md#the-way-to-the-site.
+    #
+    # 1. Your provider's load balancer, which is best for rented servers. platform_vip is its public address.
+    #    Uncomment these two lines. The first has the network that it connects from, such as 10.0.1.0/28.
+    # edge_load_balancer_networks: [change-me]
+    # edge_proxy_protocol: true
+    #
+    # 2. A virtual address, in a network of your own. platform_vip is a free address in the hosts' network.
+    #
+    # 3. One DNS record each for node1 and node2. Delete the line platform_vip, and uncomment the next one.
+    #    While one of the two is off or restarts its edge, the visitors of its address get errors or wait.
+    # platform_derive_settings: true
     platform_vip: change-me
-    # Point it at the virtual address.
+
+    # Point it at platform_vip, or with the third way at node1 and node2.
     platform_domain: change-me
     # Set this to true if you accept the terms of Let's Encrypt (https://letsencrypt.org/repository/).
     # The edge then gets a certificate that browsers trust.
