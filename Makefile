@@ -14,7 +14,7 @@ export ANSIBLE_FORCE_COLOR ?= $(if $(CI),0,)
 
 # A heading with the seconds since make started; then the step, in the environment that set-up wrote.
 heading = printf '\n==== %4d s  %s\n' "$$(( $$(date +%s) - $$MAKE_STARTED ))" "$(1)"
-env = . .cache/env
+env = . .cache/env; unset PLATFORM_VAULT_PASSWORD_FILE
 harness = PYTHONPATH=tests/e2e:tests/standins
 # The inventory of the platform that was started last: the demo or the nine hosts.
 inventory = "$$(readlink -e .lab/inventory || echo inventories/lab)"
@@ -32,7 +32,7 @@ parts = $(env); PYTEST_ADDOPTS=--durations=12 tools/test_all.py
 
 .PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes host-image
 .PHONY: lint unit unit-roles unit-plugins integration unit-long apps servers molecule molecule-quick e2e machines
-.PHONY: test beside-journey prod-offline test-vm test-all test-rare test-changed
+.PHONY: test beside-journey prod-offline stand-ins test-vm test-all test-rare test-changed
 .PHONY: bench bench-idle bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
@@ -68,7 +68,7 @@ pipeline: setup ## Bring the demo's tables from their files to gold
 	@$(call heading,Run the pipeline)
 	@$(env); ansible-playbook -i $(inventory) playbooks/run_pipeline.yml
 
-show: ## Show where the lab's platform answers
+show: setup ## Show where the lab's platform answers
 	@$(call heading,Where to look)
 	@$(step) show
 
@@ -157,17 +157,21 @@ machines:
 	@$(MAKE) --no-print-directory TOGETHER= lab images apps
 
 # The journey waits for gates and canaries much of its time, so the rest runs beside it.
-test: setup-test ## What CI runs: the journey, lint, the unit tests, the validation of inventories/prod, and Molecule
+test: setup-test ## What CI runs: the journey, lint, the unit tests, the validation of inventories/prod, the stand-ins, and Molecule
 	@$(MAKE) --no-print-directory -j2 TOGETHER=yes test-journey beside-journey
 	@$(call heading,Passed)
 
 beside-journey:
-	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit prod-offline
+	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit prod-offline stand-ins
 	@$(MAKE) --no-print-directory TOGETHER= molecule-quick
 
 prod-offline: setup-test
 	@$(call heading,inventories/prod without hosts)
 	@$(env); $(unit_tests) tests/integration/project/test_first_run.py -k "the_first_run or placeholders"
+
+stand-ins: setup-test
+	@$(call heading,The stand-ins and their tags)
+	@$(env); $(unit_tests) tests/integration/test_stand_ins.py
 
 test-all: programs ## The parts of tests/parts.yml but the rare ones; it goes on where it was interrupted; PARTS=NAME for some
 	@$(parts) $(PARTS)

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Creates `group_vars/all/vault.yml` with random values for the secrets that the inventory needs. It runs on the controller only.
-#   tools/install && . .cache/env
+#   tools/install.sh && . .cache/env
 #   ansible-playbook playbooks/secrets.yml -i inventories/prod
 # An existing vault is never changed, except to convert it with `secrets_singly`.
 # With `platform_make_missing`, `site.yml` creates the vault itself, and adds the secrets of a new tier.

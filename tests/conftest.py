@@ -13,7 +13,7 @@ REPOSITORY = pathlib.Path(__file__).resolve().parent.parent
 COLLECTIONS = REPOSITORY / ".ansible" / "collections"
 # Tests read tasks and their results from the output.
 os.environ["ANSIBLE_STDOUT_CALLBACK"] = "ansible.builtin.default"
-# After tools/install, .cache/env names the password of the real platform. No test may use it.
+# After tools/install.sh, .cache/env names the password of the real platform. No test may use it.
 os.environ.pop("PLATFORM_VAULT_PASSWORD_FILE", None)
 
 # Time is measured in `make bench`, not in a test.

@@ -72,7 +72,7 @@ integration:
   run: make integration
   lane: beside
   minutes: 8
-  paths: [cli, playbooks, plugins, programs, roles, inventories, docs/runbooks, tests/integration, tests/standins]
+  paths: [cli, playbooks, plugins, programs, roles, inventories, docs/runbooks, tests/integration, tests/standins, tools]
 servers-plugins:
   run: tools/check-servers -n 2 tests/integration/plugins
   lane: beside
@@ -114,6 +114,11 @@ example:
   lane: beside
   minutes: 8
   paths: [examples/pipeline]
+images:
+  run: pytest tests/integration/test_stand_ins.py tests/integration/test_private_clone.py
+  lane: beside
+  minutes: 1
+  paths: [images, examples, tests/images, tools/images.py]
 molecule:
   run: make molecule-quick
   lane: beside
@@ -233,7 +238,7 @@ shipped:
   lane: alone
   minutes: 35
   rare: true
-  paths: [inventories/prod, inventories/README.md, tools/install, images, "examples/pipeline/source/*/Dockerfile"]
+  paths: [inventories/prod, inventories/README.md, tools/install.sh, images, "examples/pipeline/source/*/Dockerfile"]
 upgrade-owner:
   run: pytest tests/e2e/upgrade/test_owners_system.py
   lane: alone

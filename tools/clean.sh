@@ -25,7 +25,7 @@ if [ -d "$LAB_STATE" ] || [ -d "$LAB_RUN" ]; then
   own_engine remove
 fi
 return_socket
-say "Removing generated files. To deploy from this clone afterwards, run tools/install."
+say "Removing generated files. To deploy from this clone afterwards, run tools/install.sh."
 find inventories/lab -type l -delete
 rm -rf .lab .venv .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis tests/output inventories/{bare,demo,e2e-*} inventories/lab/pki examples/pipeline/source/*/node_modules examples/pipeline/source/*/dist \
   inventories/lab/generated.yml inventories/lab/group_vars/all/images.yml inventories/lab/group_vars/all/vault.yml novacorrente-platform-*.tar.gz

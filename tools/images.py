@@ -312,6 +312,11 @@ def bootstrap(suite: str) -> pathlib.Path:
         argv += ['--aptopt=Acquire::Retries "5"']
         argv += [f"--dpkgopt=path-exclude=/usr/share/{folder}/*" for folder in ("doc", "info", "locale", "man")]
         argv += ["--dpkgopt=path-include=/usr/share/doc/*/copyright", suite, str(partial), mirror]
+        if os.geteuid():
+            # Without root, mmdebstrap needs user namespaces, which many machines restrict. The file stays the user's.
+            say(f"debian:{suite}-slim: running mmdebstrap with sudo")
+            partial.touch()
+            argv = ["sudo", f"--preserve-env={','.join(PROXIES)}", *argv]
         run_long(f"Debian {suite} root filesystem", argv)
         partial.rename(target)
     return target

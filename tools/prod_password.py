@@ -57,7 +57,7 @@ def ensure() -> None:
         if os.path.lexists(ROOT / VAULT):
             raise Failure(
                 f"The tools are installed, but the password of {VAULT} is missing.\n"
-                f"Put your team's password into {file}, and run tools/install again.\n"
+                f"Put your team's password into {file}, and run tools/install.sh again.\n"
                 f"If it is in another file, name that in {VARIABLE}."
             )
         create(file)

@@ -115,7 +115,7 @@ clients() {
   # Tests have home directories of their own, so the plugin goes where the client looks for every user.
   if ! docker buildx version >/dev/null 2>&1; then
     say "Adding /usr/local/lib/docker/cli-plugins/docker-buildx"
-    as_root /usr/bin/install -D "$prefix/bin/docker-buildx" /usr/local/lib/docker/cli-plugins/docker-buildx
+    as_root install -D "$prefix/bin/docker-buildx" /usr/local/lib/docker/cli-plugins/docker-buildx
   fi
 }
 

@@ -1,12 +1,9 @@
 ---
 minor_changes:
   - >-
-    ``tools/install`` prepares a clone for deployments. It needs only Python, Git and SSH, puts ``corrente`` on the path,
+    ``tools/install.sh`` prepares a clone for deployments. It needs only Python, Git and SSH, puts ``corrente`` on the path,
     and creates ``~/.prod-vault-password`` with mode 0600. It never replaces a password. A file that you name in
     ``PLATFORM_VAULT_PASSWORD_FILE`` still counts.
-  - >-
-    ``. .cache/env`` puts ``corrente`` on the path. Remove the clone's ``tools`` directory from your ``PATH``, where
-    ``tools/install`` would hide the system's ``install``.
 bugfixes:
   - >-
     ``make setup``, ``make demo``, ``make test`` and ``make clean`` work for an ordinary user with sudo on a machine with

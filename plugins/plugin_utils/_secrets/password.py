@@ -38,7 +38,7 @@ def refuse_lab_password(directory: str, password: bytes) -> None:
     """
     name = os.path.basename(directory)
     if name in ("prod", "staging") and password == content_of(os.path.join(directory, "..", "..", LAB_FILE)):
-        advice = "Run tools/install, and then `. .cache/env`."
+        advice = "Run tools/install.sh, and then `. .cache/env`."
         raise AnsibleError(f"{VARIABLE} names the lab's password, which is not for {name}. {advice}")
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""tools/install in a clone whose path has a space, with a stand-in for uv and no network."""
+"""tools/install.sh in a clone whose path has a space, with a stand-in for uv and no network."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ class Clone:
         done = subprocess.run([shutil.which(shell), "-c", command], cwd=self.root, env=environment, **options)
         return done.returncode, done.stdout
 
-    def said(self, command="tools/install", **options):
+    def said(self, command="tools/install.sh", **options):
         code, text = self.run(command, **options)
         assert code == 0, text
         return text
@@ -76,25 +76,25 @@ def test_the_password_is_private_is_never_shown_and_stays(clone):
 
 def test_runs_at_once_install_once_and_create_one_password(clone):
     with concurrent.futures.ThreadPoolExecutor() as pool:
-        shown = list(pool.map(clone.said, ["tools/install"] * 4))
+        shown = list(pool.map(clone.said, ["tools/install.sh"] * 4))
     assert "".join(shown).count("Created") == 1 and clone.steps() == [CREATE, SOME]
     assert list(clone.home.glob(".prod*")) == [clone.password]
 
 
 def test_no_password_is_invented_for_a_vault(clone):
     clone.write("inventories/prod/group_vars/all/vault.yml", "$ANSIBLE_VAULT")
-    code, shown = clone.run("tools/install")
+    code, shown = clone.run("tools/install.sh")
     assert code == 1 and f"your team's password into {clone.password}" in shown and not clone.password.exists()
     clone.password.write_text("\n")
-    assert "has no password" in clone.run("tools/install")[1]
+    assert "has no password" in clone.run("tools/install.sh")[1]
     clone.password.write_text("the team's\n")
-    assert clone.said("tools/install >/dev/null; . .cache/env; tools/vault-password") == "the team's\n"
+    assert clone.said("tools/install.sh >/dev/null; . .cache/env; tools/vault-password") == "the team's\n"
 
 
 def test_a_file_of_the_users_choice_counts_but_not_the_labs(clone):
     own, of_lab = clone.write("own", "own\n"), clone.write(".lab/vault-password", "lab\n")
-    assert "does not exist" in clone.run("tools/install", **{VARIABLE: f"{own}-typo"})[1]
-    command = "tools/install >/dev/null && . .cache/env && tools/vault-password"
+    assert "does not exist" in clone.run("tools/install.sh", **{VARIABLE: f"{own}-typo"})[1]
+    command = "tools/install.sh >/dev/null && . .cache/env && tools/vault-password"
     assert clone.said(command, **{VARIABLE: str(own)}) == "own\n" and not clone.password.exists()
     assert clone.said(command, **{VARIABLE: str(of_lab)}) == clone.password.read_text()
 
@@ -128,7 +128,7 @@ def test_the_labs_variables_from_an_earlier_release_stay(clone):
 
 def test_an_unfinished_or_moved_installation_is_made_again(clone):
     obstacle = clone.write("uv-fails", "")
-    code, shown = clone.run("tools/install")
+    code, shown = clone.run("tools/install.sh")
     assert code == 1 and "could not be installed" in shown
     obstacle.unlink()
     clone.said()
@@ -141,7 +141,7 @@ def test_all_missing_programs_are_named(clone):
     (clone.home / "bin").mkdir()
     for name in ("dirname", "cat"):
         (clone.home / "bin" / name).symlink_to(shutil.which(name))
-    code, shown = clone.run("tools/install", PATH=str(clone.home / "bin"))
+    code, shown = clone.run("tools/install.sh", PATH=str(clone.home / "bin"))
     assert code == 1 and "git is missing" in shown and "ssh is missing" in shown
     assert not (clone.root / ".venv").exists()
 

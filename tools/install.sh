@@ -4,7 +4,7 @@
 # It needs Python 3.11 or newer, Git and SSH, and no root. It can be interrupted and repeated.
 set -eu
 if [ $# -gt 0 ]; then
-  echo "Usage: tools/install. It takes no arguments, and prepares this clone for deployments." >&2
+  echo "Usage: tools/install.sh. It takes no arguments, and prepares this clone for deployments." >&2
   exit 2
 fi
 tools=$(dirname "$0")
