@@ -9,7 +9,6 @@ Ansible packs, sends and compiles a module again for each task, which takes long
 from __future__ import annotations
 
 import base64
-import dataclasses
 import functools
 import hashlib
 import io
@@ -20,6 +19,7 @@ import zipfile
 
 import ansible.module_utils
 from ansible import constants
+from ansible.executor.module_common import _BuiltModule
 from ansible.module_utils.common.json import Direction, get_module_encoder
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
@@ -31,16 +31,6 @@ PACKAGE = "ansible_collections/novacorrente/platform/plugins"
 PROFILE = "legacy"
 # A driver's answer if the connection has failed. The call may have been made.
 LOST = {"failed": True, "lost": True, "msg": "It cannot be reached any more."}
-
-
-@dataclasses.dataclass(frozen=True)
-class Program:
-    """What ActionBase expects of a packed module."""
-
-    b_module_data: bytes
-    shebang: str
-    module_style: str = "new"
-    serialization_profile: str = PROFILE
 
 
 def python_files(folder: pathlib.Path, name: str) -> dict[str, bytes]:
@@ -111,4 +101,8 @@ class CachedModuleAction(ActionBase):
         arguments = json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, cls=encoder)
         call = (f"{PACKAGE.replace('/', '.')}.modules.{name}", arguments, version(), self._archive)
         text = f"{LAUNCHER.read_text(encoding='utf-8')}\nlaunch(*{call!a})\n"
-        return Program(text.encode(), f"#!{self._python}"), str(PLUGINS / "modules" / f"{name}.py")
+        # Ansible's own class, since each version asks more of a packed module.
+        packed = _BuiltModule(
+            b_module_data=text.encode(), module_style="new", shebang=f"#!{self._python}", serialization_profile=PROFILE
+        )
+        return packed, str(PLUGINS / "modules" / f"{name}.py")
