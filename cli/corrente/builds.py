@@ -51,11 +51,13 @@ def lost_images(children: Children) -> list[str]:
 
 
 def make_missing(inventory: Inventory, app: str | None) -> Inventory:
-    """Runs the first plays of site.yml if secrets are missing. Returns the inventory as it is then."""
+    """Runs the first plays of site.yml if secrets or all images are missing. Returns the inventory as it is then."""
     if not boolean(inventory.value("platform_make_missing", False), strict=False):
         return inventory
     try:
-        if not placeholder_report(inventory.view().variables) and not missing_secrets(inventory.view()):
+        view = inventory.view()
+        # Those plays validate before they build.
+        if not placeholder_report(view.variables) and not missing_secrets(view) and view.names_in("platform_images"):
             return inventory
     except (AnsibleError, Problem):
         # Validation names the wrong value.

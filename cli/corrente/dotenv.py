@@ -6,8 +6,8 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.characters import character_name
 from corrente.errors import Failure
-from corrente.text import character_name
 
 # The quantifiers are possessive, so that a long line takes neither much time nor much memory.
 BETWEEN = re.compile(r"(?:\s++|#.*+)*+")

@@ -20,13 +20,13 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import inventory_checks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import source_error, syntax_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import syntax_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
 from corrente.errors import Failure
 from corrente.project import Project
-from corrente.user_text import slip_in, within_limits
+from corrente.user_text import within_limits
 
 SETTINGS = vars(constants)
 VARS_PLUGINS = list(SETTINGS["VARIABLE_PLUGINS_ENABLED"])
@@ -46,9 +46,7 @@ class Loader(DataLoader):
             advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
             raise Failure(f"The password of {file_name} is missing or wrong.", advice) from None
         except AnsibleParserError as error:
-            cause = syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}"
-            text = inventory_checks.start_of(file_name).decode(errors="replace")
-            raise Failure(cause, slip_in(text) or "Correct it.") from None
+            raise Failure(syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}", "Correct it.") from None
 
 
 @functools.cache
@@ -91,6 +89,8 @@ class Inventory:
             inventory_checks.check_stray_hosts(inventory_checks.undeclared_files(sources), manager)
         self.groups: dict[str, list[str]] = plain(manager.get_groups_dict())
         if not self.groups.get("all"):
+            if error := source_error(self.loader, sources):
+                raise Failure(error, "Correct it.")
             raise Failure(f"{project.directory} has no hosts, or cannot be parsed.", "Correct its hosts.yml.")
         self.variable_manager = VariableManager(self.loader, manager)
         for host in self.groups["all"] if project.user else ():

@@ -9,7 +9,6 @@ import json
 import re
 import types
 import typing as t
-import unicodedata
 
 from corrente import installation
 
@@ -68,14 +67,6 @@ def table(rows: t.Sequence[t.Sequence[object]]) -> str:
     for row in cells:
         lines.append("  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip())
     return inert("\n".join(lines))
-
-
-def character_name(character: str) -> str:
-    """For a message about a character that may be invisible, or look like another."""
-    if character.isascii() and character.isprintable() and character != " ":
-        return f"the character {character}"
-    name = {"\t": "tab"}.get(character) or unicodedata.name(character, "control character").lower()
-    return f"the character U+{ord(character):04X} ({name})"
 
 
 def short_image(image: str) -> str:

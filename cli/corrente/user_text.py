@@ -15,12 +15,6 @@ from corrente.text import printable
 
 # A byte order mark may precede the first one.
 COMMENT = re.compile(rb"(?m)^(?:\xef\xbb\xbf)?[ \t]*+#.*")
-# What a paste or an editor leaves in YAML, and is hard to see.
-SLIPS = {
-    r"```": "is the fence of a block of code. Remove it",
-    r" *\t": "is indented with a tab. Use spaces",
-    r" *(?:[\w.-]+:|-)?\xa0": "has a no-break space, as text from a web page does. Use a plain space",
-}
 
 
 @contextlib.contextmanager
@@ -66,12 +60,3 @@ def read_yaml_text(path: pathlib.Path) -> str:
     with within_limits():
         input_limits.check_yaml(text, printable(str(path)))
     return text
-
-
-def slip_in(text: str) -> str:
-    """Advice for a text that is not valid YAML. Empty if it has none of the usual slips."""
-    for number, line in enumerate(text.split("\n"), 1):
-        for pattern, advice in SLIPS.items():
-            if re.match(pattern, line):
-                return f"Line {number} {advice}."
-    return ""

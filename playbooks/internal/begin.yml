@@ -21,4 +21,7 @@
 
     - name: Load the CA from the hosts
       ansible.builtin.import_tasks: ../../roles/tls/tasks/state_load.yml
-      when: lookup('novacorrente.platform.hosts', 'state hosts') | length > 0 and not begin_offline | default(false)
+      when:
+        - lookup('novacorrente.platform.hosts', 'state hosts') | length > 0 and not begin_offline | default(false)
+        # Before the first deployment nothing can open a CA. Validation says what is missing.
+        - not begin_validates | default(false) or platform_ca_passphrase is defined or platform_images is defined

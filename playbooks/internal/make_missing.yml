@@ -20,6 +20,20 @@
   any_errors_fatal: true
   tags: [always]
   tasks:
+    # A wrong address or login would otherwise show as a host that does not answer.
+    - name: Check the inventory of a first run
+      when: not platform_images | default({})
+      vars: {__validate_before_secrets: true, __validate_before_images: true}
+      run_once: true
+      block:
+        - name: Check the inventory
+          novacorrente.platform.validate: {online: false, fail: false}
+          register: __first_checked
+
+        - name: Report its errors
+          novacorrente.platform.validate: {checked: "{{ __first_checked }}", preflight: {}}
+          when: __first_checked.error_count > 0
+
     # By delegation, so that --limit hides no deployment.
     - name: Ask the hosts what is deployed
       novacorrente.platform.make_missing: {step: ask}

@@ -22,6 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.password import Passwords
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run, written_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.root_login import with_root_advice
 
 ARGUMENTS = {"step": {"type": "str", "choices": ["find", "ask", "secrets"], "required": True}}
 Result = dict[str, t.Any]
@@ -81,6 +82,7 @@ class ActionModule(ActionBase):
             state = deployed_secrets.state_in(answer["stdout"], answer["stderr"])
         except AnsibleError as error:
             state = deployed_secrets.HostState(error=" ".join(str(error).split()))
+        state = dataclasses.replace(state, error=with_root_advice(state.error, self, self._task.delegate_to, own))
         run.note(f"host-{self._task.delegate_to}", dataclasses.asdict(state))
         return {}
 

@@ -13,7 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import placeholders
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import placeholders, root_login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import check_preflight_result, wanted_of
 
@@ -33,13 +33,14 @@ class ActionModule(CachedModuleAction):
         task_vars = task_vars or {}
         result = super().run(tmp, task_vars)
         args = dict(self._task.args)
-        if args.pop("from_inventory", False):
+        if from_inventory := args.pop("from_inventory", False):
             findings_so_far = task_vars["validate_checked"].get("findings", ())
             if any(each["code"] == placeholders.CODE and not each["accepted_risk"] for each in findings_so_far):
                 return {**result, "skipped": True, "msg": "The inventory still has placeholders."}
             args = wanted_of(task_vars, Inventory(task_vars, self._templar).value) | args
         host = str(task_vars.get("inventory_hostname", ""))
         connection = dict(args.get("connection") or {})
+        may_be_root = from_inventory and "address" in args and root_login.stated_login(connection) in ("", "root")
         tolerance = number(args.get("clock_tolerance"), 5)
         wait_timeout = time.monotonic() + WAIT_TIMEOUT
         while True:
@@ -48,6 +49,11 @@ class ActionModule(CachedModuleAction):
             if OVERLOADED not in str(answer.get("msg")) or time.monotonic() > wait_timeout:
                 break
         after = time.time()
+        if may_be_root and "rollout_only" not in task_vars and not answer.get("unreachable"):
+            result["is_root_login"] = root_login.logs_in_as_root(self)
+            # A new server may lack sudo and Python. The advice for root installs both.
+            if result["is_root_login"] and "findings" not in answer:
+                return {**result, "changed": False, "findings": []}
         if "findings" in answer:
             answer["findings"] += check_clock(float(answer["time"]), before, after, tolerance)
             result.update(answer)

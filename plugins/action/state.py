@@ -16,6 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local, report_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.root_login import with_root_advice
 
 ARGUMENTS = {
     "step": {"type": "str", "choices": ["begin", "fetch", "load", "seal", "store", "confirm", "report"], "required": True},
@@ -87,7 +88,11 @@ class ActionModule(CachedModuleAction):
     def _read(self) -> Result:
         answer = self._low_level_execute_command(copies.read_command(self._args["root"]), executable="/bin/sh")
         content = copies.read_in(answer["stdout"])
-        return {"msg": answer["stderr"] + answer["stdout"]} if content is None else {"content": content}
+        if content is not None:
+            return {"content": content}
+        host = self._args["host"]
+        own = self._variables["hostvars"][host]
+        return {"msg": with_root_advice(answer["stderr"] + answer["stdout"], self, host, own)}
 
     def _local(self) -> Local:
         if not self._args["passphrase"]:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import os
 import typing as t
 
 from ansible import constants as C
@@ -12,6 +13,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result, short_output
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import remember
@@ -26,6 +28,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 def is_asked_for() -> bool:
     """Whether validation is the whole run, as with `corrente doctor`."""
     return "novacorrente.platform.validate" in context.CLIARGS.get("args", ())
+
+
+def only_checks(task_vars: dict[str, t.Any]) -> bool:
+    """Whether no secret and no image is needed after this validation, or they are created first."""
+    playbooks = {os.path.realpath(name) for name in context.CLIARGS.get("args", ())}
+    own = os.path.realpath(os.path.join(ROLES, "..", "playbooks", "validate.yml"))
+    return is_asked_for() or playbooks == {own} or bool(task_vars.get("__validate_before_secrets"))
 
 
 def not_yet_shown(lines: list[str]) -> list[str]:
@@ -55,7 +64,7 @@ class ActionModule(ActionBase):
             },
             required_together=[("checked", "preflight")],
         )
-        validation = Validation(task_vars, self._templar, self._loader)
+        validation = Validation(task_vars, self._templar, self._loader, only_checks(task_vars))
         if args["checked"] is not None:
             result.update(validation.with_hosts(args["checked"], args["preflight"]))
         elif not args["fail"] and (checked := run.recall("checked")):

@@ -164,7 +164,7 @@ class LookupModule(LookupBase):
             return ["nobody"]
         if terms[0] in PATTERNS and run.recall("concluded"):
             return ["nobody"]
-        check_size(variables)
+        check_size(variables, self._loader)
         # Every playbook begins with this lookup in a pattern of hosts, which the main process evaluates.
         if multiprocessing.parent_process() is None:
             check_run(variables, self._loader)

@@ -14,12 +14,13 @@ import typing as t
 import click
 import yaml
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.yaml_faults import slip_in
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, extras, files, typed
 from corrente import installation, playbooks, processes
 from corrente.compose import importing, reader
 from corrente.errors import Failure
 from corrente.project import common_options, find_root, option
-from corrente.user_text import read_yaml_text, slip_in
+from corrente.user_text import read_yaml_text
 
 Answers = dict[str, t.Any]
 LATER, COMPLETE = "later", "The project is complete."

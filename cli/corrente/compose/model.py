@@ -9,10 +9,11 @@ import pathlib
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.characters import character_name
 from corrente import variables
 from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
-from corrente.text import character_name, printable
+from corrente.text import printable
 
 
 class Port(t.NamedTuple):

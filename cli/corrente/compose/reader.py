@@ -10,9 +10,9 @@ import typing as t
 
 import yaml
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import yaml_faults
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 from corrente import variables, yaml_tree
-from corrente.compose import yaml_faults
 from corrente.compose.inheritance import MERGE_FIRST, Total, extended
 from corrente.compose.interpolation import Interpolation
 from corrente.compose.model import Service, Stack, is_true, listed, mapping, reading

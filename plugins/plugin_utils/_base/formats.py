@@ -22,6 +22,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes 
 CONTROL = re.compile("[\x00-\x1f\x7f-\x9f\u2028\u2029\ud800-\udfff\ufeff\ufffe\uffff]")
 # croniter's additions to cron: the last day, the nearest working day, the nth weekday, and any.
 CRON_EXTENSION = re.compile(r"(?<![a-z])l[0-7]?(?![a-z])|[0-9]+w|w[0-9]+|\w+#[1-5]|\?", re.IGNORECASE)
+PORT_NUMBER = r"(?!0+$)([0-9]{1,4}|[0-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])"
+ENDPOINT = rf"(\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+):{PORT_NUMBER}"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,7 +49,7 @@ def is_network(value: t.Any) -> bool:
 def is_five_cron_fields(value: t.Any) -> bool:
     """A range that wraps around, such as 22-2, is in order for the scheduler, so its ends are checked one by one."""
     fields = str(value).split()
-    if len(fields) != 5 or CONTROL.search(str(value)):
+    if len(fields) != 5 or CONTROL.search(str(value)) or not str(value).isascii():
         return False
     fields = [CRON_EXTENSION.sub("1", field) if number in (2, 4) else field for number, field in enumerate(fields)]
     try:
@@ -55,6 +57,11 @@ def is_five_cron_fields(value: t.Any) -> bool:
     except ValueError:
         return False
     return True
+
+
+def each_matching(pattern: str) -> t.Callable[[t.Any], bool]:
+    """For an item of a list that a program gets joined by commas, so that one item may hold several."""
+    return lambda value: all(map(matching(f"({pattern})?"), map(str.strip, str(value).split(","))))
 
 
 def repaired_pem(value: t.Any) -> t.Any:
@@ -90,6 +97,14 @@ FORMATS = {
     "address": Format("an IPv4 address or a DNS name", LINE.accepts, lambda value: ipv4(str(value))),
     "registry": Format("a host and its port without https://, such as registry.example.org:5000", matching(r"([\w.-]+(:[0-9]{1,5})?(/[\w.-]+)*)?")),
     "url": Format("an http:// or https:// URL without a login or a query", matching(r"(https?://[\w.-]+(:[0-9]{1,5})?(/[\w.~/-]*)?)?")),
+    "endpoint": Format("a host and its port without https://, such as s3.example.org:443", matching(f"({ENDPOINT})?")),
+    "endpoints": Format("a host and its port, such as 192.0.2.11:26379", each_matching(ENDPOINT)),
+    "origins": Format(
+        "an origin such as https://app.example.org, without a path, a slash at its end or a wildcard",
+        each_matching(r"https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?"),
+    ),
+    "tables": Format("* or a name of lower-case letters, digits and _", each_matching(r"\*|[a-z][a-z0-9_]{0,62}")),
+    "database": Format("at most 38 letters, digits, - and _", matching("[A-Za-z0-9_-]{0,38}")),
     "cron": Format("five cron fields, such as 0 2 * * *, and no alias such as @daily", is_five_cron_fields),
     "time_zone": Format("a name of the IANA database, such as Etc/UTC", lambda value: LINE.accepts(value) and is_time_zone(str(value))),
     "pem": Format("PEM", lambda value: True, repaired_pem),

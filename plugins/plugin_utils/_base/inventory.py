@@ -18,7 +18,7 @@ from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.places import HIDDEN, parsed_by_mistake
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import syntax_error
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.yaml_faults import fault_in
 
 # Far above real use. Each host takes a process on the controller for each task.
 MAX_HOSTS, MAX_APPLICATIONS = 1000, 200
@@ -30,10 +30,42 @@ def run_directory() -> str:
     return str(vars(constants)["DEFAULT_LOCAL_TMP"])
 
 
-def check_size(variables: t.Mapping[str, t.Any]) -> None:
+def syntax_error(loader: t.Any, paths: t.Iterable[str]) -> str:
+    """Names the first of these files that is no valid YAML, and the cause. It shows no line, which may be secret."""
+    for path in paths:
+        try:
+            fault = fault_in(str(loader.get_text_file_contents(path)))
+        except (AnsibleError, OSError):
+            continue
+        if fault:
+            relative = os.path.relpath(path)
+            return f"{path if relative.startswith('..') else relative} is not valid YAML. {fault}"
+    return ""
+
+
+def source_files(sources: t.Iterable[str]) -> list[str]:
+    """Lists the sources that are files, and the inventories in those that are directories."""
+    files = []
+    for source in sources:
+        if os.path.isdir(source):
+            names = [name for name in sorted(os.listdir(source)) if name.endswith(SOURCE_EXTENSIONS)]
+            files += [os.path.join(source, name) for name in names if not name.startswith(".")]
+        else:
+            files.append(source)
+    return files
+
+
+def source_error(loader: t.Any, sources: t.Iterable[str]) -> str:
+    """Does what `syntax_error` does, for the inventories in YAML among these sources."""
+    return syntax_error(loader, [path for path in source_files(sources) if path.endswith((".yml", ".yaml"))])
+
+
+def check_size(variables: t.Mapping[str, t.Any], loader: t.Any) -> None:
     """Ansible only warns of an inventory without hosts, and ends with status 0."""
     count = len(variables["groups"]["all"])
     if not count and not any(context.CLIARGS.get(name) for name in ("syntax", "listtasks", "listtags")):
+        if error := source_error(loader, variables.get("ansible_inventory_sources") or ()):
+            raise AnsibleError(error)
         sources = ", ".join(variables.get("ansible_inventory_sources") or ()) or "none"
         raise AnsibleError(f"The inventory ({sources}) is missing, has no hosts or cannot be parsed. Check the path after -i, and the warnings above.")
     for folder in parsed_by_mistake(variables.get("ansible_inventory_sources") or (), vars(constants)["INVENTORY_IGNORE_PATTERNS"]):
@@ -86,11 +118,5 @@ def unparsed_sources(variables: t.Mapping[str, t.Any]) -> list[str]:
     manager = manager_of(variables)
     if manager is None:
         return []
-    files = []
-    for source in variables.get("ansible_inventory_sources") or ():
-        if os.path.isdir(source):
-            files += [os.path.join(source, name) for name in sorted(os.listdir(source)) if name.endswith(SOURCE_EXTENSIONS) and not name.startswith(".")]
-        else:
-            files.append(source)
     parsed = set(manager._inventory.processed_sources)
-    return [file for file in files if file not in parsed]
+    return [file for file in source_files(variables.get("ansible_inventory_sources") or ()) if file not in parsed]

@@ -152,16 +152,3 @@ def origin_of(variables: t.Mapping[str, t.Any], name: str) -> str | None:
         if origin and origin.path and origin.line_num:
             found = shown_place(origin.path, origin.line_num)
     return found
-
-
-def syntax_error(loader: t.Any, paths: t.Iterable[str]) -> str:
-    """Where the first of these files that is no valid YAML goes wrong. The line is not shown, as it may have a secret."""
-    for path in paths:
-        try:
-            yaml.compose(str(loader.get_text_file_contents(path)), Loader=yaml.SafeLoader)
-        except yaml.MarkedYAMLError as error:
-            problem = "a tab, where YAML accepts only spaces" if "'\\t'" in str(error.problem) else re.sub(r"'[^']*'", "...", str(error.problem))
-            return f"{shown_place(path, error.problem_mark.line + 1 if error.problem_mark else 1)} is not valid YAML: {problem}."
-        except (AnsibleError, yaml.YAMLError):
-            continue
-    return ""

@@ -16,6 +16,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.vip_advice import WAYS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 
 OPEN_TO_ALL = "Remove that network: it opens the databases to everybody. If the controller's address changes, set platform_ssh_tunnel: true."
@@ -68,21 +69,19 @@ def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners
         if values.get("platform_s3_address") and as_address(values["platform_s3_address"]) is None:
             shown, fix = show(values["platform_s3_address"]), "Set platform_s3_address to the internal address of the load balancer."
             findings.add("ADDRESS_INVALID", f"platform_s3_address is {shown}.", host, variable="platform_s3_address", accepted="an IPv4 address", fix=fix)
-        if "platform_vip" not in values or not values["platform_vip"]:
+        if values.get("platform_vip") is None or not (values["platform_vip"] or host in edges):
             continue
         vip = as_address(values["platform_vip"])
-        fields = {"variable": "platform_vip", "value": show(values["platform_vip"])}
+        fields = {"variable": "platform_vip", "value": show(values["platform_vip"]), "fix": WAYS}
         if vip is None or vip.is_unspecified or vip.is_multicast or vip.is_loopback:
-            fix = "Set platform_vip to a free address in the network of the edge hosts."
-            findings.add("ADDRESS_INVALID", f"platform_vip is {show(values['platform_vip'])}.", host, accepted="an IPv4 address", fix=fix, **fields)
+            findings.add("ADDRESS_INVALID", f"platform_vip is {fields['value']}.", host, accepted="an IPv4 address", **fields)
             continue
         if vip in owners:
             findings.add(
                 "VIP_IS_HOST_ADDRESS",
                 f"platform_vip {vip} is the address of {listing(owners[vip])}.",
                 owners[vip],
-                accepted="an address in the network of the edge hosts that no host has",
-                fix="Choose a free address for platform_vip.",
+                accepted="an address that no host has",
                 **fields,
             )
         if host in edges and not values.get("edge_load_balancer_networks"):
@@ -91,10 +90,9 @@ def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners
             if address is not None and not _near(vip, address) and not (str(vip) == LOCAL_VIP and may_be_local):
                 findings.add(
                     "VIP_OTHER_NETWORK",
-                    f"platform_vip {vip} does not seem to be in the network of {host} ({address}); a virtual address only works in the same network.",
+                    f"platform_vip {vip} seems to be outside the edge hosts' network, where they cannot hold it.",
                     host,
-                    accepted=f"an address near {address}",
-                    fix="Check platform_vip and the addresses of the edge hosts.",
+                    accepted="an address in the network of these hosts, or that of a load balancer",
                     **fields,
                 )
 

@@ -94,7 +94,7 @@ def check_members(findings: Findings, name: str, tier: Tier, members: t.Sequence
             accepted=f"{tier.minimum} or more {tier.noun.lower()}",
             fix=f"Add hosts to the group {tier.group}, or accept the risk: platform_accept_risks: [{too_few_code(name, tier.noun)}].",
         )
-    elif tier.rule is None and tier.minimum > 1:
+    elif (tier.rule is None or tier.kind == "application") and tier.minimum > 1:
         zones = zones_of(hosts, members)
         if len(zones) == 1 and len(next(iter(zones.values()))) == len(members) and several_zones(hosts):
             zone = next(iter(zones))

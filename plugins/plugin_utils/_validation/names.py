@@ -11,6 +11,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.characters import as_meant
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
@@ -18,18 +19,33 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 DOMAIN = re.compile(r"^(?=.{4,253}$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$")
 
 
-def check_names(findings: Findings, hosts: Hosts, is_time_zone: t.Callable[[str], bool] = lambda name: True) -> None:
+def domain_advice(domain: t.Any) -> str:
+    meant = re.sub(r"^https?://|\.?/?$", "", as_meant(str(domain)).strip(" \"'").lower())
+    if DOMAIN.fullmatch(meant):
+        return f"Write `platform_domain: {meant}`."
+    return "Set platform_domain to the name under which clients reach the platform."
+
+
+def check_names(
+    findings: Findings,
+    hosts: Hosts,
+    is_time_zone: t.Callable[[str], bool] = lambda name: True,
+    edges: t.Container[str] = (),
+) -> None:
+    """Checks both names. The domain may be null on a platform without ``edges``."""
+    is_needed = any(host in edges for host in hosts)
     for host, values in hosts.items():
         domain = values.get("platform_domain")
-        if isinstance(domain, str) and not DOMAIN.match(domain):
+        is_null = is_needed and domain is None and "platform_domain" in values
+        if is_null or (isinstance(domain, str) and not DOMAIN.match(domain)):
             findings.add(
                 "DOMAIN_INVALID",
-                f"platform_domain is {show(domain)}.",
+                f"platform_domain is {'empty' if is_null else show(domain)}.",
                 host,
                 variable="platform_domain",
                 value=show(domain),
                 accepted="a host name in lower case with at least one dot, for example platform.example.org",
-                fix="Set platform_domain to the name under which clients reach the platform.",
+                fix=domain_advice(domain),
             )
         zone = values.get("platform_time_zone")
         if isinstance(zone, str) and not is_time_zone(zone):

@@ -16,11 +16,13 @@ from .needs import all_roles, all_secrets
 from .report import report
 from .secret_templates import reached
 from .secrets import SECRET_NAME
+from .vip_advice import name_the_ways
 
 PLACEHOLDER, CODE = "change-me", "VARIABLE_PLACEHOLDER"
 ACCEPTED = {
     "ansible_host": "the IPv4 address or DNS name at which SSH reaches the host, such as 192.0.2.11",
-    "platform_vip": "a free IPv4 address in the network of the edge hosts, such as 192.0.2.10",
+    "platform_vip": "a load balancer's IPv4 address, or a free IPv4 address in the network of the edge hosts",
+    "edge_load_balancer_networks": "the networks from which the load balancer connects, such as 10.0.1.0/28",
     "platform_domain": "the DNS name that visitors use, such as data.example.org",
 }
 # Ansible sets these.
@@ -80,10 +82,11 @@ def check_placeholders(findings: Findings, hosts: t.Mapping[str, Variables]) -> 
                 variable=name,
                 origin=origin,
                 value=PLACEHOLDER,
-                accepted=ACCEPTED.get(name, "a value of your own"),
+                accepted=ACCEPTED.get(name.partition("[")[0], "a value of your own"),
                 fix=f"Replace {PLACEHOLDER} in {origin}." if origin else f"Replace {PLACEHOLDER}.",
             )
             is_refused = is_refused or not (isinstance(risks, list) and CODE in risks)
+    name_the_ways(findings)
     return is_refused
 
 

@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.takeov
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import check_architecture
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.root_login import refuse_root
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 
@@ -150,4 +151,7 @@ def with_preflight(checked: dict[str, t.Any], preflight: dict[str, t.Any]) -> tu
             # Without a tier it is of interest only if one still runs there.
             left = [finding for finding in answer.get("findings") or () if finding["code"] == "TIER_LEFT"]
             check_preflight_result(findings, host, {}, {"findings": left})
+    as_root = [host for host in hosts if (preflight.get(host) or {}).get("is_root_login")]
+    if not any(finding.code == "ROOT_LOGIN" for finding in findings.sorted()):
+        refuse_root(findings, {host: hosts[host].get("connection", {}) for host in as_root})
     return findings, hosts

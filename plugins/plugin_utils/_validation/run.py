@@ -32,18 +32,21 @@ from .._catalog.ports import with_agents
 from .._catalog.sources import extra_sources, own_sources
 from .._host import fingerprints
 from .addresses import check_addresses
+from .api import USER_ROLES
 from .app_files import check_app_files
 from .apps import check_app_clusters, check_apps, check_data, check_same_apps
 from .architecture import Offered, built_for
 from .backup import check_backup_place
 from .ca import check_ca_files
+from .causes import Sources, only_causes
 from .clusters import check_clusters, check_groups, check_unused_groups
 from .controller_setup import check_agent_keys, check_host_keys, check_packages
 from .edge import check_edge_certificate
 from .extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
 from .findings import Finding, Findings
+from .first_run import before_first_run
 from .host_variables import VariableChecks
-from .host_views import Resolver, host_summary, registered_names
+from .host_views import CONNECTION, HostView, Resolver, host_summary, registered_names
 from .images import waits_for_images
 from .images_fetch import check_image_sources
 from .local_vip import check_local_vip
@@ -52,6 +55,7 @@ from .minio import check_access_keys
 from .names import check_names
 from .needs import all_roles, all_secrets, required_variables
 from .notices import check_missing_images, check_protections
+from .pasted import check_typed_names, check_typed_values
 from .people import check_people
 from .placeholders import check_placeholders
 from .postgresql_extensions import check_extensions
@@ -60,6 +64,7 @@ from .prometheus import check_monitored_names
 from .report import count_levels, report, summary
 from .resources import check_ports
 from .risks import accept_risks, accept_single_members, check_risks
+from .root_login import check_logins
 from .secret_owners import check_secret_owners
 from .secrets import SECRET_NAME
 from .site_address import check_site_address, wanted_of
@@ -67,14 +72,25 @@ from .sources import check_host_names, check_sources, locate
 from .superseded import check_superseded
 from .tiers import tiers_of
 from .timeouts import check_timeouts
+from .vip_advice import name_the_ways
 from .wording import scrub
 from .zones import check_zones
 
 
-class Validation:
-    """``variables`` are those of a task on any host."""
+def sources_of(host: str, raw: dict[str, t.Any], resolver: Resolver, inventory: Inventory) -> Sources:
+    defaults: dict[str, t.Any] = {}
+    for role in resolver.roles:
+        defaults.update({**resolver.role_files(role), **resolver.role_files(role, "vars")})
+    presets = {name: defaults[f"__{name}_entry"] for name in inventory.presets}
+    names = resolver.inventory_variables(HostView(host, raw, {})) | raw.keys() & set(CONNECTION)
+    return Sources({name: raw[name] for name in names if not name.startswith("__")}, defaults, presets)
 
-    def __init__(self, variables: dict[str, t.Any], templar: t.Any, loader: t.Any) -> None:
+
+class Validation:
+    """``variables`` are those of a task on any host. A run that ``only_checks`` needs no secrets and no images."""
+
+    def __init__(self, variables: dict[str, t.Any], templar: t.Any, loader: t.Any, only_checks: bool = False) -> None:
+        self._only_checks = only_checks
         self._variables, self._templar, self._loader = variables, templar, loader
         self._inputs: dict[str, str] = {}
         self._applications: t.Mapping[str, t.Any] = {}
@@ -83,6 +99,7 @@ class Validation:
 
     def of_inventory(self, tiers: list[str] | None = None, online: bool = True) -> dict[str, t.Any]:
         findings, hosts, secrets = self._check(tiers, online)
+        name_the_ways(findings)
         locate(findings, self._variables)
         stoppable = [name for name, entry in rolled(self._known).items() if entry["validation"]["stoppable"]]
         return self._result(findings, hosts, secrets, stoppable)
@@ -130,12 +147,13 @@ class Validation:
         findings, task_vars = Findings(), self._variables
         groups = {name: list(members) for name, members in task_vars["groups"].items()}
         raw = {name: dict(task_vars["hostvars"].raw_get(name)) for name in groups["all"]}
-        check_sources(findings, unparsed_sources(task_vars))
+        check_sources(findings, unparsed_sources(task_vars), self._loader)
         check_same_tiers(findings, {name: values.get("platform_extra_tiers") for name, values in raw.items()})
         given = self._templar.template(task_vars.get("platform_extra_tiers"))
         extra = check_extra_tiers(findings, {} if given is None else plain(given))
         self._known = unplaced([*own_sources(), *extra_sources(extra)])
-        if check_placeholders(findings, raw):
+        options = {name for role in all_roles(self._known).values() for name in role.options}
+        if check_typed_names(findings, raw, options) or check_placeholders(findings, raw):
             return findings, {}, set()
         if not check_same_apps(findings, {name: values.get("platform_apps") for name, values in raw.items()}):
             return findings, {}, set()
@@ -182,7 +200,10 @@ class Validation:
         check_access_keys(findings, hosts)
         check_addresses(findings, hosts, [host for tier in tiers.values() if tier.kind == "edge" for host in tier.hosts])
         check_local_vip(findings, hosts, catalog)
-        check_names(findings, hosts, is_time_zone)
+        check_names(findings, hosts, is_time_zone, edge_hosts(catalog))
+        # A run of some tiers does not set up the hosts.
+        if not asked and "rollout_only" not in task_vars:
+            check_logins(findings, hosts)
         check_timeouts(findings, hosts)
         check_people(findings, hosts)
         check_mail(findings, hosts)
@@ -234,4 +255,11 @@ class Validation:
             built = built_for(locked, [*own, *map(image_name, own), *(choice for entry in each.tiers.values() for choice in entry["images"])])
             shown[each.name]["architectures"] = built | {f"platform_apps.{name}.image": architectures[name] for name in own if name in architectures}
         hidden = {str(text) for view in views for name in view.values if name in secrets or SECRET_NAME.search(name) for text in texts(view.values[name])}
-        return findings, shown, hidden
+        findings = only_causes(findings, lambda host: sources_of(host, raw[host], resolver, inventory))
+        check_typed_values(findings, raw, {*options, *CONNECTION} - secrets - {"platform_apps"})
+        makes_missing = managed and inventory.flag(managed[0], "platform_make_missing")
+        if makes_missing and not inventory.names_in("platform_images"):
+            stated = {name for values in raw.values() for name in values}
+            findings = before_first_run(findings, stated, self._only_checks)
+        # These are part of a secret variable, and findings list them as what is accepted.
+        return findings, shown, hidden - set(USER_ROLES)

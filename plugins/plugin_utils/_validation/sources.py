@@ -12,6 +12,7 @@ import functools
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import source_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import origin_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
@@ -21,15 +22,16 @@ HOST_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,252}")
 BYTE_ORDER_MARK = "\ufeff"
 
 
-def check_sources(findings: Findings, unparsed: t.Iterable[str]) -> None:
+def check_sources(findings: Findings, unparsed: t.Iterable[str], loader: t.Any) -> None:
     for source in unparsed:
+        cause = source_error(loader, [source]) or "Ansible's warning above says what is wrong."
         findings.add(
             "INVENTORY_UNPARSED",
             f"The inventory source {source} is missing or cannot be parsed, so hosts and tiers may be missing.",
             variable="inventory",
             value=show(source),
             accepted="a file that Ansible reads as an inventory",
-            fix="Correct the file (Ansible's warning above says what is wrong), or move it out of the inventory.",
+            fix=f"{cause} Correct the file, or move it out of the inventory.",
         )
 
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 import difflib
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.characters import character_name, first_odd
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 
 
@@ -23,7 +24,9 @@ def show(value: t.Any, secret: bool = False) -> str:
     if isinstance(value, bool):
         return "true" if value else "false"
     text = repr(str(value)) if isinstance(value, str) else str(plain(value))
-    return text if len(text) <= 160 else text[:157] + "..."
+    text = text if len(text) <= 160 else text[:157] + "..."
+    odd = first_odd(value) if isinstance(value, str) else ""
+    return f"{text} with {character_name(odd)}" if odd else text
 
 
 def type_name(value: t.Any) -> str:

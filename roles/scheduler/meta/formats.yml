@@ -4,4 +4,5 @@ scheduler_image: word
 scheduler_memory_mib: [6, 16777216]
 scheduler_cron: cron
 scheduler_time_zone: time_zone
-scheduler_sentinels: word
+scheduler_sentinels: endpoints
+scheduler_misfire_seconds: [60, 604800]

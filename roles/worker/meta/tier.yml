@@ -5,4 +5,4 @@ kind: application
 example: true
 members: {minimum: 2}
 images: [pipeline]
-validation: {requires: [minio, redis]}
+validation: {requires: [minio, redis], rule: worker}

@@ -196,7 +196,7 @@ def test_other_bad_input_is_reported_before_a_build(owner: Owner) -> None:
     owner.environment.clear()
     code, shown = owner.play("--vault-password-file", f"{owner.home}/password", "-e", "platform_time_zone=Mars/Base")
     assert code == 2 and "platform_time_zone" in shown and not owner.builds(), shown
-    assert "platform_ca_passphrase" in owner.secrets()
+    assert not (owner.project / VAULT).exists()
 
 
 @pytest.mark.rare
@@ -242,3 +242,32 @@ def test_a_wrong_key_of_an_application_is_reported_by_validation(later):
     write_files(later.project, {f"{SHARED}/wrong.yml": {"platform_apps": {"shop": entry}}})
     code, shown = later.play()
     assert code and "ERROR APP_KEY_UNKNOWN" in shown and "The lookup plugin" not in shown, shown
+
+
+# A new Debian that has only root, and no sudo.
+ONLY_ROOT = """#!/bin/sh
+for last; do :; done
+case $last in *login:*) USER=root exec sh -c "$last" ;; esac
+echo "/bin/sh: 1: sudo: not found" >&2
+exit 127
+"""
+
+
+@pytest.mark.parametrize(
+    ("playbook", "words"),
+    [("site.yml", ("-u", "root")), ("site.yml", ()), ("playbooks/validate.yml", ("-e", "validate_online=true"))],
+)
+def test_a_server_with_only_root_is_refused_with_the_way_to_a_user(tmp_path, playbook, words):
+    owner = answer(new_owner(tmp_path))
+    write_files(owner.home, {"bin/ssh": ONLY_ROOT})
+    code, shown = owner.play(*words, playbook=playbook)
+    assert code == 2 and "The login is root" in shown and 'create_user.sh | ssh "$login" sh -s deploy' in shown, shown
+    assert not owner.builds() and not (owner.project / VAULT).exists()
+
+
+def test_a_server_with_only_root_is_also_named_once_the_secrets_exist(tmp_path):
+    owner = answer(new_owner(tmp_path))
+    assert owner.play(playbook="playbooks/secrets.yml")[0] == 0
+    write_files(owner.home, {"bin/ssh": ONLY_ROOT})
+    code, shown = owner.play("-e", "validate_online=true")
+    assert code == 2 and "The login is root" in shown and not owner.builds(), shown

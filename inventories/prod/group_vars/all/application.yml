@@ -19,4 +19,4 @@ worker_source_files:
   - {path: sources/us-employment.csv, src: "{{ sample_folder }}/tables/us-employment.csv"}
 
 # When the pipeline runs, in platform_time_zone.
-scheduler_cron: 0 2 * * *
+scheduler_cron: "0 2 * * *"
