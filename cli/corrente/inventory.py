@@ -20,7 +20,11 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import inventory_checks
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import source_error, syntax_error
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import (
+    source_error,
+    source_files,
+    syntax_error,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
@@ -68,6 +72,14 @@ def vault_secrets(needed: bool) -> list[tuple[str, t.Any]]:
     return found
 
 
+def check_only_source(loader: DataLoader, sources: list[str]) -> None:
+    """Raises Failure for a syntax error in the only file of hosts, before each of Ansible's plugins warns of it."""
+    files = source_files(sources)
+    text = inventory_checks.start_of(files[0]).decode(errors="replace") if len(files) == 1 else ""
+    if inventory_checks.is_mapping(text) and (error := source_error(loader, files)):
+        raise Failure(error, "Correct it.")
+
+
 class Inventory:
     """Without ``host`` the methods read the first one, for variables that all hosts share."""
 
@@ -85,6 +97,7 @@ class Inventory:
         sources = [str(project.directory)]
         with within_limits():
             inventory_checks.check_yaml_files(sources)
+            check_only_source(self.loader, sources)
             manager = InventoryManager(self.loader, sources)
             inventory_checks.check_stray_hosts(inventory_checks.undeclared_files(sources), manager)
         self.groups: dict[str, list[str]] = plain(manager.get_groups_dict())

@@ -90,7 +90,8 @@ def test_a_refusal_says_how_to_fix_it_and_shows_no_part_of_a_secret(refused):
 def test_an_inventory_without_hosts_is_an_error(tmp_path, playbook, hosts):
     write_files(tmp_path, {} if hosts is None else {"hosts.yml": hosts})
     code, output = run_playbook(tmp_path, f"playbooks/{playbook}.yml", "-i", tmp_path / "hosts.yml")
-    assert code != 0 and "is missing, has no hosts or cannot be parsed" in output, output
+    cause = "is not valid YAML. Line 4 does not fit" if hosts else "is missing, has no hosts or cannot be parsed"
+    assert code != 0 and cause in output, output
 
 
 @pytest.mark.parametrize(("hosts", "apps", "told"), [(1001, 0, "has 1001 hosts. Accepted are at most 1000"), (1, 201, "accepted: a dictionary of at most 200")])

@@ -91,7 +91,7 @@ def explained(error: Exception, text: str) -> str:
         return f"Line {mark.line + 1} has a value that begins with {character_name(character)}. Put it in quotes."
     if re.match(r"""[^"'#]*\{[{%]""", written):
         return f"Line {mark.line + 1} {TEMPLATE}"
-    if re.match(r"""[^"'#]*: +\*""", written):
+    if re.match(r"""[^"'#]*: +\*(?![\w-]+\s*$)""", written):
         return f"Line {mark.line + 1} has a value that begins with *, and is no alias. Put it in quotes."
     for pattern, cause in CAUSES.items():
         if re.search(pattern, f"{problem} {error.context or ''}"):

@@ -7,6 +7,8 @@ from ansible.parsing.dataloader import DataLoader
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.yaml_faults import fault_in
+from corrente.errors import Failure
+from corrente.inventory import check_only_source
 
 AROUND = "---\n# A\xa0comment\nfirst: a\xa0\u201cb\u201d\n{}\n\n# More\nlast: 1\n"
 
@@ -57,3 +59,9 @@ def test_an_inventory_without_hosts_names_the_cause(tmp_path):
     (tmp_path / "hosts.yml").write_text(AROUND.format("name:\xa0a"))
     with pytest.raises(AnsibleError, match="hosts.yml is not valid YAML. Line 4 has a no-break space"):
         check_size({"groups": {"all": []}, "ansible_inventory_sources": [str(tmp_path)]}, DataLoader())
+
+
+def test_the_command_names_the_cause_before_ansible_reads_the_hosts(tmp_path):
+    (tmp_path / "hosts.yml").write_text(AROUND.format("name: *.a"))
+    with pytest.raises(Failure, match="Line 4 has a value that begins with"):
+        check_only_source(DataLoader(), [str(tmp_path)])
