@@ -9,12 +9,13 @@ import typing as t
 
 from .._base.values import Hosts, Values
 from .findings import Findings
-from .preset_settings import check_job_limits, refuse, texts_of, warn
+from .preset_settings import check_job_limits, check_not_null, refuse, texts_of, warn
 from .tier import Tier
 from .wording import listing, show
 from .worker import NAME, gold_names
 
 USER_ROLES = ("reader", "admin")
+COLLECTIONS = ("api_users", "api_cors_origins", "api_public_tables", "api_sentinels", "api_trusted_proxies")
 HASH = "what `PYTHONPATH=examples/pipeline/source/api python3 -m app.passwords` prints for a password"
 
 
@@ -68,5 +69,6 @@ def check_api(findings: Findings, _name: str, _tier: Tier, members: t.Sequence[s
         tables.update(gold_names(values.get("worker_tables")))
     for host in members:
         check_job_limits(findings, host, hosts[host])
+        check_not_null(findings, host, hosts[host], COLLECTIONS)
         check_users(findings, host, hosts[host].get("api_users"))
         check_matches(findings, host, hosts[host], sorted(tables))

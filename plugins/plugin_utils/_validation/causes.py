@@ -15,6 +15,7 @@ from .wording import listing
 # Findings on the value of one variable. Of several on the same value, the code that comes first says the most.
 ON_A_VALUE = (
     "ADDRESS_INVALID",
+    "ADDRESS_DUPLICATE",
     "DOMAIN_INVALID",
     "TIME_ZONE_UNKNOWN",
     "NETWORK_INVALID",
@@ -108,7 +109,7 @@ def by_its_source(each: Traced) -> Finding:
         return finding
     fix = f"Correct {' or '.join(each.nearest)}."
     message = f"{finding.message} It follows from {listing(each.nearest)}."
-    if finding.code == "ADDRESS_INVALID":
+    if finding.code.startswith("ADDRESS_"):
         message, fix = finding.message, finding.fix or fix
     variable = each.nearest[0] if len(each.nearest) == 1 else finding.variable
     return dataclasses.replace(finding, message=message, variable=variable, fix=fix)

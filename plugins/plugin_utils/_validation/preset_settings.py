@@ -3,6 +3,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from .._base.formats import between
 from .._base.values import Values
 from .findings import Findings
@@ -32,3 +34,11 @@ def check_job_limits(findings: Findings, host: str, values: Values) -> None:
     for name, limits in JOB_LIMITS.items():
         if not limits.accepts(values.get(name)):
             refuse(findings, host, name, f"is {show(values[name])}", limits.accepted)
+
+
+def check_not_null(findings: Findings, host: str, values: Values, names: t.Iterable[str]) -> None:
+    """Refuses a key without a value, as is left when only its first line is uncommented."""
+    for name in names:
+        if name in values and values[name] is None:
+            fix = f"Give {name} a value, or remove its line to use the default."
+            findings.add("VARIABLE_MISSING", f"{name} is empty (null).", host, variable=name, fix=fix)

@@ -7,13 +7,14 @@ import typing as t
 
 from .._base.values import Hosts
 from .findings import Findings
-from .preset_settings import check_job_limits, refuse
+from .preset_settings import check_job_limits, check_not_null, refuse
 from .tier import Tier
 
 
 def check_scheduler(findings: Findings, _name: str, _tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     for host in members:
         check_job_limits(findings, host, hosts[host])
+        check_not_null(findings, host, hosts[host], ["scheduler_sentinels"])
         url = str(hosts[host].get("platform_alert_webhook_url") or "")
         if url and not url.startswith(("https://", "http://")):
             accepted = "a URL that begins with https:// or http://"

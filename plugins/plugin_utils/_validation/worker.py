@@ -12,7 +12,7 @@ import typing as t
 from .._base.characters import first_odd
 from .._base.values import Hosts, Values
 from .findings import Findings
-from .preset_settings import refuse, warn
+from .preset_settings import check_not_null, refuse, warn
 from .scheduler import check_scheduler
 from .tier import Tier
 from .wording import listing, show
@@ -145,4 +145,5 @@ class Tables:
 def check_worker(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     check_scheduler(findings, name, tier, members, hosts)
     for host in members:
+        check_not_null(findings, host, hosts[host], ("worker_tables", "worker_source_files", "worker_sentinels"))
         Tables(findings, host).check(hosts[host])

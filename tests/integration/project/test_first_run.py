@@ -200,6 +200,15 @@ def test_other_bad_input_is_reported_before_a_build(owner: Owner) -> None:
 
 
 @pytest.mark.rare
+def test_the_new_vault_takes_the_password_file_of_the_command_line(owner: Owner) -> None:
+    owner.environment.clear()
+    own_images = json.dumps({"platform_images": {"api": "wrong"}})
+    code, shown = owner.play("--vault-password-file", f"{owner.home}/password", "-e", own_images)
+    assert code == 2 and "IMAGE_FORMAT" in shown and not owner.builds(), shown
+    assert "platform_ca_passphrase" in owner.secrets()
+
+
+@pytest.mark.rare
 def test_the_hosts_are_checked_before_a_build(later: Owner) -> None:
     (later.project / LOCK).unlink()
     code, shown = later.play("-e", json.dumps({"validate_online": True, "platform_state_hosts": []}))

@@ -74,7 +74,8 @@ def programs():
         yield {name: importlib.import_module(name) for name in names}
         for name in set(sys.modules) - before:
             if name.partition(".")[0] in ("app", "pipeline", "common"):
-                del sys.modules[name]
+                # DuckDB complains at exit of a module that still refers to it.
+                vars(sys.modules.pop(name)).clear()
 
 
 def we_accept(preset, name, value):

@@ -44,6 +44,7 @@ def with_edit(folder, old, new):
         (DOMAIN, "platform_domain: [a.org]", "DOMAIN_INVALID", "platform_domain", "Set"),
         (DOMAIN, "platform_domain:", "DOMAIN_INVALID", "platform_domain", "Set"),
         ("host: 192.0.2.11", "host: 192.0.2.311", "ADDRESS_INVALID", "ansible_host", "Set ansible_host"),
+        ("host: 192.0.2.12", "host: 192.0.2.11", "ADDRESS_DUPLICATE", "ansible_host", "Correct ansible_host"),
         (f"    {VIP}\n", "", "VARIABLE_MISSING", "platform_vip", WAYS),
         (VIP, "platform_vip:", "VARIABLE_MISSING", "platform_vip", WAYS),
         (VIP, 'platform_vip: ""', "ADDRESS_INVALID", "platform_vip", WAYS),
@@ -54,6 +55,8 @@ def with_edit(folder, old, new):
         (VIP, f"{VIP}\n    api_memory_mib: 1G", "VARIABLE_TYPE", "api_memory_mib", "Change api_memory_mib"),
         (VIP, f"{VIP}\n    api_users: {{maria: {{}}}}", "PRESET_SETTING", "api_users.maria.password_hash", "Correct"),
         (VIP, f"{VIP}\n    api_public_tables: [wether]", "PRESET_NO_MATCH", "api_public_tables", "Correct"),
+        (VIP, f"{VIP}\n    api_users:", "VARIABLE_MISSING", "api_users", "remove its line"),
+        (VIP, f"{VIP}\n    api_cors_origins:", "VARIABLE_MISSING", "api_cors_origins", "remove its line"),
         ("zone: a", "zone: \u201ca\u201d", "VARIABLE_PASTED", "platform_zone", "plain quotes"),
     ],
 )
