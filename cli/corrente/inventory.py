@@ -20,13 +20,17 @@ from ansible.vars.manager import VariableManager
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import inventory_checks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import (
+    source_error,
+    source_files,
+    syntax_error,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import syntax_error
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
 from corrente.errors import Failure
 from corrente.project import Project
-from corrente.user_text import slip_in, within_limits
+from corrente.user_text import within_limits
 
 SETTINGS = vars(constants)
 VARS_PLUGINS = list(SETTINGS["VARIABLE_PLUGINS_ENABLED"])
@@ -46,9 +50,7 @@ class Loader(DataLoader):
             advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
             raise Failure(f"The password of {file_name} is missing or wrong.", advice) from None
         except AnsibleParserError as error:
-            cause = syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}"
-            text = inventory_checks.start_of(file_name).decode(errors="replace")
-            raise Failure(cause, slip_in(text) or "Correct it.") from None
+            raise Failure(syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}", "Correct it.") from None
 
 
 @functools.cache
@@ -70,6 +72,14 @@ def vault_secrets(needed: bool) -> list[tuple[str, t.Any]]:
     return found
 
 
+def check_only_source(loader: DataLoader, sources: list[str]) -> None:
+    """Raises Failure for a syntax error in the only file of hosts, before each of Ansible's plugins warns of it."""
+    files = source_files(sources)
+    text = inventory_checks.start_of(files[0]).decode(errors="replace") if len(files) == 1 else ""
+    if inventory_checks.is_mapping(text) and (error := source_error(loader, files)):
+        raise Failure(error, "Correct it.")
+
+
 class Inventory:
     """Without ``host`` the methods read the first one, for variables that all hosts share."""
 
@@ -87,10 +97,13 @@ class Inventory:
         sources = [str(project.directory)]
         with within_limits():
             inventory_checks.check_yaml_files(sources)
+            check_only_source(self.loader, sources)
             manager = InventoryManager(self.loader, sources)
             inventory_checks.check_stray_hosts(inventory_checks.undeclared_files(sources), manager)
         self.groups: dict[str, list[str]] = plain(manager.get_groups_dict())
         if not self.groups.get("all"):
+            if error := source_error(self.loader, sources):
+                raise Failure(error, "Correct it.")
             raise Failure(f"{project.directory} has no hosts, or cannot be parsed.", "Correct its hosts.yml.")
         self.variable_manager = VariableManager(self.loader, manager)
         for host in self.groups["all"] if project.user else ():
