@@ -12,8 +12,7 @@ from ...module_utils._host.address_test import IN_USE, NOT_DELIVERED
 from .._base.addresses import LOCAL_VIP
 from .._base.values import Values
 from .findings import Findings
-
-WAYS = "edge_load_balancer_networks"
+from .vip_advice import WAYS
 
 
 def peer_of(host: str, checked: Values, answers: Values) -> str:

@@ -85,6 +85,16 @@ def test_the_set_up_needs_neither_root_nor_docker():
     rented.add_container_limits()
 
 
+def test_a_server_with_only_root_is_refused_before_a_build_and_the_advice_works():
+    rented.edit_hosts(("vip: change-me", f"vip: {FREE_ADDRESS}"))
+    typed("echo 'User root' > ~/.ssh/config")
+    rented.as_root("node2", "SUDO_FORCE_REMOVE=yes dpkg --purge sudo")
+    shown = typed(DEPLOY, succeeds=False).text
+    for _attempt in ADDRESSES:
+        typed(re.findall(r"`(for login in .*?)`", shown)[0])
+    assert not has_built()
+
+
 def test_an_address_that_the_network_does_not_deliver_is_refused_before_a_build():
     rented.edit_hosts(("vip: change-me", f"vip: {FREE_ADDRESS}"))
     for name in EDGES:
