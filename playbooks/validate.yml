@@ -42,9 +42,7 @@
       become: true
       throttle: 1
       register: __validate_address
-      when:
-        - __validate_deploys | default(false) and not ansible_check_mode
-        - "'edge' in validate_asked and __validate_address.outcome is not defined"
+      when: __validate_deploys | default(false) and not ansible_check_mode and __validate_address.outcome is not defined
 
     - name: Report what was found
       novacorrente.platform.validate:

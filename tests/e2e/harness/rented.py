@@ -32,9 +32,9 @@ def as_root(name: str, command: str) -> str:
     return docker("exec", container(name), "sh", "-c", command, timeout=600)
 
 
-def on_laptop(command: str, given: str = "") -> support.Run:
-    """Runs a command in the owner's login shell, in the clone if there is one."""
-    script = f"exec 2>&1; umask 077; cd {CLONE} 2>/dev/null || cd; {command}"
+def typed(command: str, given: str = "", succeeds: bool = True) -> support.Run:
+    """Runs a command in the owner's login shell, in the clone and with its .cache/env once these exist."""
+    script = f"exec 2>&1; umask 077; cd; cd {CLONE} 2>/dev/null; [ ! -e .cache/env ] || . .cache/env; {command}"
     words = ["docker", "exec", "--interactive", f"--user={USER}", f"--env=USER={USER}", container("laptop")]
     began = time.monotonic()
     with LOG.open("a+") as log:
@@ -44,12 +44,6 @@ def on_laptop(command: str, given: str = "") -> support.Run:
         log.seek(start)
         run = support.Run(done.returncode, log.read(), time.monotonic() - began)
         print(f"({run.seconds:.0f} s)", file=log)
-    return run
-
-
-def typed(command: str, given: str = "", succeeds: bool = True) -> support.Run:
-    """As on_laptop, in a shell that has read .cache/env once that exists."""
-    run = on_laptop(f"[ ! -e .cache/env ] || . .cache/env; {command}", given)
     assert (run.code == 0) == succeeds, f"{command}: {run.text[-4000:]}"
     return run
 
@@ -62,7 +56,7 @@ def secret(name: str) -> str:
 
 
 def create() -> None:
-    """Starts the machines and the lab's internet. The laptop's key opens root and a user with sudo on each server."""
+    """Starts the machines and the lab's internet. The servers have only root, with the laptop's key."""
     remove()
     LOG.parent.mkdir(exist_ok=True)
     LOG.write_text("")
@@ -72,12 +66,12 @@ def create() -> None:
     internet.fill_docker_hub()
     for name in ("laptop", *ADDRESSES):
         internet.connect(container(name))
-    typed("sudo apt-get update -qq && sudo apt-get install -qq git >/dev/null")
+    typed("sudo apt-get update -qq && sudo apt-get install -qq git >/dev/null 2>&1")
     key = typed("ssh-keygen -q -N '' -t ed25519 -f ~/.ssh/id_ed25519 && cat ~/.ssh/id_ed25519.pub").text.strip()
     for name, address in ADDRESSES.items():
-        files = f"/root/.ssh/authorized_keys /home/{USER}/.ssh/authorized_keys"
-        as_root(name, f"mkdir -p /root/.ssh && echo {shlex.quote(key)} | tee -a {files}")
-        typed(f"ssh -o StrictHostKeyChecking=accept-new {address} true")
+        as_root(name, f"rm /etc/sudoers.d/{USER} && SUDO_FORCE_REMOVE=yes dpkg --purge sudo")
+        as_root(name, f"mkdir -p /root/.ssh && echo {shlex.quote(key)} > /root/.ssh/authorized_keys")
+        typed(f"ssh -o StrictHostKeyChecking=accept-new root@{address} true")
     clone()
 
 
@@ -87,12 +81,12 @@ def clone() -> None:
         subprocess.run(["git", "bundle", "create", "--quiet", bundle.name, "HEAD"], cwd=support.REPO, check=True)
         docker("cp", bundle.name, f"{container('laptop')}:/srv/platform.bundle")
     as_root("laptop", "chmod 644 /srv/platform.bundle")
-    typed(f"git clone --quiet /srv/platform.bundle {CLONE}")
+    typed(f"git -c advice.detachedHead=false -c init.defaultBranch=main clone --quiet /srv/platform.bundle {CLONE}")
 
 
 def edit_hosts(*replacements: tuple[str, str]) -> None:
     """Writes hosts.yml as it is shipped, with the addresses, the domain, the terms and these edits."""
-    text = typed(f"git show HEAD:{HOSTS_FILE}").text
+    text = docker("exec", f"--user={USER}", container("laptop"), "git", "-C", CLONE, "show", f"HEAD:{HOSTS_FILE}")
     edits = [("ansible_host: change-me", f"ansible_host: {address}") for address in ADDRESSES.values()]
     edits += [("domain: change-me", f"domain: {DOMAIN}"), ("terms_agreed: false", "terms_agreed: true")]
     for old, new in [*edits, *replacements]:

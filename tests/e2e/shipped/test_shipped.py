@@ -88,11 +88,11 @@ def test_the_set_up_needs_neither_root_nor_docker():
 def test_a_server_with_only_root_is_refused_before_a_build_and_the_advice_works():
     rented.edit_hosts(("vip: change-me", f"vip: {FREE_ADDRESS}"))
     typed("echo 'User root' > ~/.ssh/config")
-    rented.as_root("node2", "SUDO_FORCE_REMOVE=yes dpkg --purge sudo")
-    shown = typed(DEPLOY, succeeds=False).text
-    for _attempt in ADDRESSES:
-        typed(re.findall(r"`(for login in .*?)`", shown)[0])
-    assert not has_built()
+    advice = re.findall(r"`(for login in .*?)`", typed(DEPLOY, succeeds=False).text)
+    assert len(advice) == 1 and not has_built()
+    typed(advice[0])
+    typed("echo 'User deploy' > ~/.ssh/config")
+    assert [typed(f"ssh {address} sudo whoami").text for address in ADDRESSES.values()] == ["root\n"] * 3
 
 
 def test_an_address_that_the_network_does_not_deliver_is_refused_before_a_build():
