@@ -278,7 +278,7 @@ is_root_login:
   description: Whether the SSH login is root, which M(novacorrente.platform.validate) refuses.
   returned: with O(from_inventory), unless Ansible names another user
   type: bool
-  version_added: 0.5.0
+  version_added: 0.6.0
 apt_is_ready:
   description: Whether the host is new, has package lists, and has no installation to finish.
   returned: where the host answered
