@@ -165,6 +165,12 @@ sanity:
   lane: beside
   minutes: 5
   rare: true
+matrix:
+  run: tools/check-matrix
+  lane: beside
+  minutes: 14
+  rare: true
+  paths: [requirements.txt, plugins/plugin_utils/_base/module_cache.py]
 integration-rare:
   run: pytest -n 2 --dist=loadfile -m "rare and not servers" tests/integration
   lane: beside

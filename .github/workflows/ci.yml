@@ -15,7 +15,7 @@ concurrency:
 
 jobs:
   checks:
-    # Lint and unit tests on every supported ansible-core and Python; requirements.txt chooses the one by the other.
+    # Lint, unit and integration tests on every supported ansible-core and Python; requirements.txt chooses the one by the other.
     name: core ${{ matrix.core }}, Python ${{ matrix.python }}
     runs-on: ubuntu-24.04
     timeout-minutes: 30

@@ -11,3 +11,6 @@ bugfixes:
   - >-
     host - on a server with systemd-timesyncd, such as a stock Debian 13, the packages are installed in the background.
     That installed nothing before, because chrony replaces timesyncd.
+  - >-
+    Deployments work with ansible-core 2.21, which a controller with Python 3.12 or newer gets. They failed with
+    ``'Program' object has no attribute 'has_environment'``.

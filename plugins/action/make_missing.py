@@ -21,8 +21,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.password import Passwords
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run, written_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import root_login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.root_login import with_root_advice
 
 ARGUMENTS = {"step": {"type": "str", "choices": ["find", "ask", "secrets"], "required": True}}
 Result = dict[str, t.Any]
@@ -82,7 +82,7 @@ class ActionModule(ActionBase):
             state = deployed_secrets.state_in(answer["stdout"], answer["stderr"])
         except AnsibleError as error:
             state = deployed_secrets.HostState(error=" ".join(str(error).split()))
-        state = dataclasses.replace(state, error=with_root_advice(state.error, self, self._task.delegate_to, own))
+        state = dataclasses.replace(state, is_root_login=root_login.is_caused_by_root(state.error, self))
         run.note(f"host-{self._task.delegate_to}", dataclasses.asdict(state))
         return {}
 
@@ -91,6 +91,9 @@ class ActionModule(ActionBase):
         hosts = {}
         for host in missing.hosts_to_ask(self._inventory):
             hosts[host] = deployed_secrets.HostState(**run.recall(f"host-{host}") or {"error": "it was not asked"})
+        hostvars = self._inventory.variables["hostvars"]
+        if as_root := {host: hostvars[host] for host, state in hosts.items() if state.is_root_login}:
+            raise AnsibleError(root_login.refusal(as_root))
         catalog = missing.whole_catalog(self._inventory)
         if text := deployed_secrets.refusal(names, catalog, hosts, self._directory, os.path.lexists(path)):
             raise AnsibleError(text)

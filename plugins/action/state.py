@@ -15,8 +15,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local, report_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import root_login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.root_login import with_root_advice
 
 ARGUMENTS = {
     "step": {"type": "str", "choices": ["begin", "fetch", "load", "seal", "store", "confirm", "report"], "required": True},
@@ -90,9 +90,10 @@ class ActionModule(CachedModuleAction):
         content = copies.read_in(answer["stdout"])
         if content is not None:
             return {"content": content}
-        host = self._args["host"]
-        own = self._variables["hostvars"][host]
-        return {"msg": with_root_advice(answer["stderr"] + answer["stdout"], self, host, own)}
+        host, error = self._args["host"], answer["stderr"] + answer["stdout"]
+        if root_login.is_caused_by_root(error, self):
+            return {"msg": root_login.refusal({host: self._variables["hostvars"][host]})}
+        return {"msg": error}
 
     def _local(self) -> Local:
         if not self._args["passphrase"]:

@@ -28,6 +28,7 @@ class HostState:
     is_deployed: bool = False
     tiers: t.Sequence[str] = ()
     error: str = ""
+    is_root_login: bool = False
 
 
 def required_secrets(catalog: Catalog) -> set[str]:

@@ -56,11 +56,14 @@ def advice_for(hosts: Hosts) -> str:
     )
 
 
-def with_root_advice(error: str, action: t.Any, host: str, values: Values) -> str:
-    """Explains an error of sudo in a task before validation, if the cause is a server that has only root."""
-    if "sudo" in error and logs_in_as_root(action):
-        return f"The login is root, which is refused. {advice_for({host: values})}"
-    return error
+def is_caused_by_root(error: str, action: t.Any) -> bool:
+    """Whether a task before validation has failed because the server has only root, and no sudo."""
+    return "sudo" in error and logs_in_as_root(action)
+
+
+def refusal(hosts: Hosts) -> str:
+    """The message for such a task."""
+    return f"The login is root, which is refused. {advice_for(hosts)}"
 
 
 def refuse_root(findings: Findings, hosts: Hosts) -> None:
