@@ -23,6 +23,9 @@ STEPS = re.findall(r"(?m)^ {7}(\S.*)$", pages.section(PAGE, "The first deploymen
 *SET_UP, DEPLOY, RUN_PIPELINE = STEPS
 EDGES = {name: ADDRESSES[name] for name in ("node1", "node2")}
 FREE_ADDRESS = "198.18.0.214"
+# What the refusal of root advises.
+AS_DEPLOY = ("  vars:\n", "  vars:\n    ansible_user: deploy\n")
+WATCH = f"ssh deploy@{ADDRESSES['node3']} sudo platform-watch"
 # As if 70 of the certificate's 90 days had passed. The hosts share the machine's clock, so the record is changed.
 AGE = f"""python3 - <<END
 import json, pathlib
@@ -91,12 +94,12 @@ def test_a_server_with_only_root_is_refused_before_a_build_and_the_advice_works(
     advice = re.findall(r"`(for login in .*?)`", typed(DEPLOY, succeeds=False).text)
     assert len(advice) == 1 and not has_built()
     typed(advice[0])
-    typed("echo 'User deploy' > ~/.ssh/config")
-    assert [typed(f"ssh {address} sudo whoami").text for address in ADDRESSES.values()] == ["root\n"] * 3
+    typed("rm ~/.ssh/config")
+    assert [typed(f"ssh deploy@{address} sudo whoami").text for address in ADDRESSES.values()] == ["root\n"] * 3
 
 
 def test_an_address_that_the_network_does_not_deliver_is_refused_before_a_build():
-    rented.edit_hosts(("vip: change-me", f"vip: {FREE_ADDRESS}"))
+    rented.edit_hosts(AS_DEPLOY, ("vip: change-me", f"vip: {FREE_ADDRESS}"))
     for name in EDGES:
         rented.as_root(name, f"ip route add blackhole {FREE_ADDRESS}")
     try:
@@ -114,13 +117,14 @@ def test_the_address_of_a_load_balancer_is_not_taken_for_a_virtual_one():
     ports = {int(public): int(target) for public, target in re.findall(r"TCP port (\d+) \| to port (\d+)", table)}
     path, port = re.findall(r"`GET (\S+)` on port (\d+)", table)[0]
     internet.start_load_balancer(EDGES.values(), ports, port + path)
-    rented.edit_hosts(("vip: change-me", f"vip: {internet.BALANCER}"))
+    rented.edit_hosts(AS_DEPLOY, ("vip: change-me", f"vip: {internet.BALANCER}"))
     shown = typed(DEPLOY, succeeds=False).text
     assert re.findall(r"(?m)^ERROR (.*)", shown) == ["VIP_IN_USE on node1, node2"] and not has_built()
 
 
 def test_the_first_deployment_builds_and_starts_everything():
     rented.edit_hosts(
+        AS_DEPLOY,
         ("vip: change-me", f"vip: {internet.BALANCER}"),
         ("# edge_load_balancer_networks: [change-me]", f"edge_load_balancer_networks: [{internet.BALANCER}/32]"),
         ("# edge_proxy_protocol", "edge_proxy_protocol"),
@@ -151,11 +155,11 @@ def test_a_request_is_found_in_the_logs_and_as_a_trace():
     ask("GET", "/api/v1/insights", headers=headers)
 
     def lines():
-        found = typed(f"ssh {ADDRESSES['node3']} sudo platform-watch logs --request {request}").text
+        found = typed(f"{WATCH} logs --request {request}").text
         return [json.loads(line) for line in found.splitlines()]
 
     def spans():
-        return typed(f"ssh {ADDRESSES['node3']} sudo platform-watch trace {request}").text.lower()
+        return typed(f"{WATCH} trace {request}").text.lower()
 
     support.wait_for("the log lines", lambda: {"edge", "api"} <= {line.get("tier") for line in lines()}, 90, 3)
     support.wait_for("the trace", lambda: "mongodb find" in spans(), 90, 3)
