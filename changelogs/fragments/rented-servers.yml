@@ -13,4 +13,5 @@ bugfixes:
     That installed nothing before, because chrony replaces timesyncd.
   - >-
     Deployments work with ansible-core 2.21, which a controller with Python 3.12 or newer gets. They failed with
-    ``'Program' object has no attribute 'has_environment'``.
+    ``'Program' object has no attribute 'has_environment'``. That version also mixes up the facts of hosts after a task
+    with ``run_once``, which the collection now prevents.

@@ -79,6 +79,8 @@ class ActionModule(ActionBase):
             run_result.note(findings=for_scripts(result["findings"]))
             if errors or is_asked_for() or not short_output.is_on():
                 colour = "COLOR_ERROR" if errors else "COLOR_WARN" if warnings else "COLOR_OK"
+                if not errors and not not_yet_shown([text]):
+                    text = text.partition("\n")[0]
                 self._display.display(f"\n{text}\n", color=C.config.get_config_value(colour))
             elif lines := not_yet_shown([warning_line(finding) for finding in final if not finding.accepted_risk]):
                 self._display.display(inert("\n".join(lines)), color=C.config.get_config_value("COLOR_WARN"))

@@ -70,6 +70,7 @@ from ansible.plugins.lookup import LookupBase
 
 # Every playbook loads this lookup first.
 import ansible_collections.novacorrente.platform.plugins.plugin_utils._base.compiled_once  # noqa: F401
+import ansible_collections.novacorrente.platform.plugins.plugin_utils._base.own_facts  # noqa: F401
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import former_clusters
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.job_inventory import align_with_project

@@ -25,7 +25,7 @@ EDGES = {name: ADDRESSES[name] for name in ("node1", "node2")}
 FREE_ADDRESS = "198.18.0.214"
 # What the refusal of root advises.
 AS_DEPLOY = ("  vars:\n", "  vars:\n    ansible_user: deploy\n")
-WATCH = f"ssh deploy@{ADDRESSES['node3']} sudo platform-watch"
+WATCH = f"ssh -q deploy@{ADDRESSES['node3']} sudo platform-watch"
 # As if 70 of the certificate's 90 days had passed. The hosts share the machine's clock, so the record is changed.
 AGE = f"""python3 - <<END
 import json, pathlib
@@ -164,7 +164,7 @@ def test_a_request_is_found_in_the_logs_and_as_a_trace():
     support.wait_for("the log lines", lambda: {"edge", "api"} <= {line.get("tier") for line in lines()}, 90, 3)
     support.wait_for("the trace", lambda: "mongodb find" in spans(), 90, 3)
     # The edge has the visitor's address, and not the load balancer's.
-    assert any(lab_hosts.CONTROLLER in line.values() for line in lines() if line["tier"] == "edge")
+    assert [line["fields"]["client"] for line in lines() if line.get("tier") == "edge"] == [lab_hosts.CONTROLLER]
 
 
 def test_a_second_run_changes_nothing():
