@@ -9,6 +9,9 @@ minor_changes:
   - probe - behind a load balancer, S3 is asked only if ``platform_s3_address`` is set. No listener for S3 is needed.
 bugfixes:
   - >-
+    tls - behind a load balancer, the first deployment ordered its certificates before the load balancer used the edge,
+    so the order failed. It now waits, and warns if the load balancer does not lead to the edge.
+  - >-
     host - on a server with systemd-timesyncd, such as a stock Debian 13, the packages are installed in the background.
     That installed nothing before, because chrony replaces timesyncd.
   - >-

@@ -7,6 +7,17 @@
   become: true
   vars: {service_told_later: true, tier: "{{ service | default('') }}"}
   tasks:
+    - name: Wait for the load balancer
+      ansible.builtin.include_role:
+        name: novacorrente.platform.probe
+        tasks_from: load_balancer.yml
+        rolespec_validate: false
+        apply: {run_once: true}
+      run_once: true
+      when:
+        - edge_load_balancer_networks | default([]) | length > 0
+        - not ansible_check_mode and lookup('novacorrente.platform.rollout', 'succeeded')
+
     - name: Order the public certificates
       ansible.builtin.import_tasks: tasks/service.yml
       vars: {service: tls, service_tasks: acme, tier: public certificates}
@@ -19,7 +30,9 @@
     - name: Say that the site is live
       novacorrente.platform.rollout_run: {do: live}
       run_once: true
-      when: lookup('novacorrente.platform.rollout', 'is_first') and lookup('novacorrente.platform.rollout', 'succeeded')
+      when:
+        - lookup('novacorrente.platform.rollout', 'is_first') and lookup('novacorrente.platform.rollout', 'succeeded')
+        - __probe_unreached | default([]) | length == 0
 
     - name: Provide the backup agent for volumes
       ansible.builtin.import_tasks: tasks/service.yml

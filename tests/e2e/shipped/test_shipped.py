@@ -131,6 +131,7 @@ def test_the_first_deployment_builds_and_starts_everything():
     )
     run = typed(DEPLOY)
     print(f"The first deployment took {run.seconds:.0f} s.")
+    assert f"{DOMAIN} is live" in run.text and "WARNING:" not in run.text
     changed = typed("git status --porcelain").text
     names = {line.rpartition("/")[2] for line in changed.splitlines()}
     assert names == {"hosts.yml", "overlay.yml", "vault.yml", "images.lock.yml"}
