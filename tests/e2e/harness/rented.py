@@ -13,7 +13,8 @@ from harness import internet, lab_hosts, prod_copy, support
 from harness.lab_hosts import docker
 
 SERVERS = {"rented1": 211, "rented2": 212, "rented3": 213}
-MACHINES = {"laptop": 210, **SERVERS}
+LAPTOP = {"laptop": 210}
+MACHINES = {**LAPTOP, **SERVERS}
 ADDRESSES = {f"node{name[-1]}": f"198.18.0.{number}" for name, number in SERVERS.items()}
 DOMAIN = "data.example.test"
 USER, CLONE = "operator", "/home/operator/platform"
@@ -56,23 +57,31 @@ def secret(name: str) -> str:
 
 
 def create() -> None:
-    """Starts the machines and the lab's internet. The servers have only root, with the laptop's key."""
+    """Starts the lab's internet, the laptop with a clone, and the servers."""
     remove()
     LOG.parent.mkdir(exist_ok=True)
     LOG.write_text("")
     lab_hosts.shut_down_shared()
-    lab_hosts.add(MACHINES, ACCESS, "stock")
+    lab_hosts.add(LAPTOP, ACCESS, "stock")
     internet.start({DOMAIN: [internet.BALANCER]})
     internet.fill_docker_hub()
-    for name in ("laptop", *ADDRESSES):
-        internet.connect(container(name))
+    internet.connect(container("laptop"))
     typed("sudo apt-get update -qq && sudo apt-get install -qq git >/dev/null 2>&1")
-    key = typed("ssh-keygen -q -N '' -t ed25519 -f ~/.ssh/id_ed25519 && cat ~/.ssh/id_ed25519.pub").text.strip()
+    typed("ssh-keygen -q -N '' -t ed25519 -f ~/.ssh/id_ed25519")
+    clone()
+    rent_servers()
+
+
+def rent_servers() -> None:
+    """Replaces the servers by new ones. They have only root, with the laptop's key, and the owner logs in once."""
+    lab_hosts.remove(SERVERS)
+    lab_hosts.add(SERVERS, ACCESS, "stock")
+    key = typed("rm -rf ~/.ssh/known_hosts ~/.ansible/cp; cat ~/.ssh/id_ed25519.pub").text
     for name, address in ADDRESSES.items():
+        internet.connect(container(name))
         as_root(name, f"rm /etc/sudoers.d/{USER} && SUDO_FORCE_REMOVE=yes dpkg --purge sudo")
         as_root(name, f"mkdir -p /root/.ssh && echo {shlex.quote(key)} > /root/.ssh/authorized_keys")
         typed(f"ssh -o StrictHostKeyChecking=accept-new root@{address} true")
-    clone()
 
 
 def clone() -> None:

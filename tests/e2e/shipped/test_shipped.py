@@ -76,6 +76,12 @@ def has_built():
     return "images.lock.yml" in typed("ls inventories/prod/group_vars/all").text
 
 
+def follow_the_advice_for_root(command):
+    (advice,) = re.findall(r"`(for login in .*?)`", typed(command, succeeds=False).text)
+    typed(advice)
+    assert [typed(f"ssh deploy@{address} sudo whoami").text for address in ADDRESSES.values()] == ["root\n"] * 3
+
+
 def test_the_set_up_needs_neither_root_nor_docker():
     typed("! command -v docker")
     sudo = "journalctl --quiet _COMM=sudo | wc -l"
@@ -91,11 +97,9 @@ def test_the_set_up_needs_neither_root_nor_docker():
 def test_a_server_with_only_root_is_refused_before_a_build_and_the_advice_works():
     rented.edit_hosts(("vip: change-me", f"vip: {FREE_ADDRESS}"))
     typed("echo 'User root' > ~/.ssh/config")
-    advice = re.findall(r"`(for login in .*?)`", typed(DEPLOY, succeeds=False).text)
-    assert len(advice) == 1 and not has_built()
-    typed(advice[0])
+    follow_the_advice_for_root(DEPLOY)
     typed("rm ~/.ssh/config")
-    assert [typed(f"ssh deploy@{address} sudo whoami").text for address in ADDRESSES.values()] == ["root\n"] * 3
+    assert not has_built()
 
 
 def test_an_address_that_the_network_does_not_deliver_is_refused_before_a_build():
@@ -200,3 +204,27 @@ def test_with_one_edge_host_off_visitors_read_and_write_and_a_certificate_is_ren
         assert write_and_read()
     finally:
         rented.boot("node1")
+
+
+@pytest.mark.parametrize(
+    ("edits", "records"),
+    [
+        ([("    platform_vip: change-me\n", ""), ("# platform_derive", "platform_derive")], [*EDGES.values()]),
+        ([("vip: change-me", f"vip: {FREE_ADDRESS}")], [FREE_ADDRESS]),
+    ],
+    ids=["a record for each edge", "a virtual address"],
+)
+def test_the_other_ways_to_the_site_get_certificates_too(edits, records):
+    """On new servers, with new secrets. Only the built images are kept."""
+    rented.rent_servers()
+    internet.point({DOMAIN: records})
+    typed("git checkout -q . && git clean -qfdx -e images.lock.yml -e images -e overlay.yml inventories")
+    rented.edit_hosts(*edits)
+    follow_the_advice_for_root(f"{DEPLOY} -u root")
+    rented.edit_hosts(AS_DEPLOY, *edits)
+    assert "WARNING:" not in typed(DEPLOY).text
+    typed(RUN_PIPELINE)
+    for address in records:
+        assert ask("GET", "/api/v1/tables", headers=login(address), address=address)["tables"]
+    rented.cut_power("node1")
+    support.wait_for("the certificate of node2", lambda: bool(serial(records[-1])), 60)
