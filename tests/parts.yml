@@ -242,7 +242,7 @@ owner-rare:
 shipped:
   run: pytest tests/e2e/shipped
   lane: alone
-  minutes: 35
+  minutes: 18
   rare: true
   paths: [inventories/prod, inventories/README.md, tools/install.sh, images, "examples/pipeline/source/*/Dockerfile"]
 upgrade-owner:

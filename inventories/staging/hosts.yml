@@ -3,7 +3,7 @@
 #   ansible-playbook site.yml -i inventories/staging
 all:
   hosts:
-    # Debian 13 with 10 GiB of memory and 40 GiB of disk each. You log in by SSH, and sudo asks for no password.
+    # Debian 13 with 10 GiB of memory and 20 GiB of disk each. You log in by SSH, and sudo asks for no password.
     # If a host's own address is another than that for SSH, add platform_address.
     node1: {ansible_host: change-me, platform_zone: a}
     node2: {ansible_host: change-me, platform_zone: b}
