@@ -15,6 +15,8 @@ COLLECTIONS = REPOSITORY / ".ansible" / "collections"
 os.environ["ANSIBLE_STDOUT_CALLBACK"] = "ansible.builtin.default"
 # After tools/install.sh, .cache/env names the password of the real platform. No test may use it.
 os.environ.pop("PLATFORM_VAULT_PASSWORD_FILE", None)
+# Containers read the files that tests write. The tests of a strict umask set theirs.
+os.umask(0o022)
 
 # Time is measured in `make bench`, not in a test.
 SLOW = [hypothesis.HealthCheck.too_slow]

@@ -103,6 +103,9 @@ class CachedModuleAction(ActionBase):
         text = f"{LAUNCHER.read_text(encoding='utf-8')}\nlaunch(*{call!a})\n"
         # Ansible's own class, since each version asks more of a packed module.
         packed = _BuiltModule(
-            b_module_data=text.encode(), module_style="new", shebang=f"#!{self._python}", serialization_profile=PROFILE
+            b_module_data=text.encode(),
+            module_style="new",
+            shebang=f"#!{self._python}",
+            serialization_profile=PROFILE,
         )
         return packed, str(PLUGINS / "modules" / f"{name}.py")

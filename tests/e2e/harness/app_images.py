@@ -46,6 +46,9 @@ def build(image: str) -> str:
         # A tier that the lab's inventory lacks has its image among the platform's.
         source = next(path for parent in (FOLDER, support.REPO / "examples", support.REPO / "images") if (path := parent / image.partition(":")[0]).is_dir())
         dockerfile = pathlib.Path(shutil.copytree(source, f"{folder}/context")) / "Dockerfile"
+        # The tests' own applications do not allow for a clone with a strict umask, as the examples do.
+        if source.parent == FOLDER:
+            run("chmod", "-R", "a+rX", str(dockerfile.parent))
         bases = re.findall(r"(?m)^FROM ((\w+):\S+)", dockerfile.read_text())
         lab_images.entries(*{base for base, name in bases if (support.REPO / "tests/images/base" / name).is_dir()})
         present = run("docker", "images", "--format", "{{.Repository}}:{{.Tag}}").split()
