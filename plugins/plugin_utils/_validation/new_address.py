@@ -20,7 +20,7 @@ def peer_of(host: str, checked: Values, answers: Values) -> str:
 
     ``checked`` is the result of the inventory's validation, and ``answers`` has the preflight of each host.
     """
-    edges = [name for name, summary in checked["hosts"].items() if "edge" in summary]
+    edges: list[str] = [name for name, summary in checked["hosts"].items() if "edge" in summary]
     if checked["error_count"] or host not in edges or len(edges) == 1:
         return ""
     wanted = checked["hosts"][host]["edge"]

@@ -9,6 +9,7 @@ __app_hints:
     The container's file system is read-only: list the directory in the key writable (empty at each start) or volumes (kept), or set read_only: false.
   permission denied|\bEACCES\b|must be (run as )?root|(run|started) as root: >-
     The container does not run as root: set the key user: root, or list the directory that it writes to in writable.
+    If it cannot read its own files, add `RUN chmod -R a+rX DIRECTORY` after the Dockerfile's COPY.
   database is locked|(acquire|obtain|get)\b.{0,40}\block\b|\bLOCK\b.{0,60}temporarily unavailable|lock file.{0,80}exists: >-
     The old release still has the volume open: set the key strategy: stop_first.
   operation not permitted|\bEPERM\b: >-
