@@ -24,7 +24,7 @@
   register: __probe_balancer
   # A task that has used up its retries fails, whatever failed_when says.
   until: __probe_balancer.status | default(0) in [200, 308] or __probe_balancer.attempts > __probe_retries
-  retries: "{{ __probe_retries + 1 }}"
+  retries: "{{ __probe_retries | int + 1 }}"
   delay: 2
   failed_when: false
 
