@@ -8,6 +8,7 @@ minor_changes:
     ``VIP_NOT_DELIVERED`` stop the run before any image is built, and can be accepted.
   - probe - behind a load balancer, S3 is asked only if ``platform_s3_address`` is set. No listener for S3 is needed.
 bugfixes:
+  - site - after a first run that built its images on a host, the second run checked every host again, task by task.
   - >-
     tls - behind a load balancer, the first deployment ordered its certificates before the load balancer used the edge,
     so the order failed. It now waits, and warns if the load balancer does not lead to the edge.

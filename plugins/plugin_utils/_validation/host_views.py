@@ -49,7 +49,11 @@ def registered_names(task_vars: t.Mapping[str, t.Any]) -> dict[str, set[str]]:
     """What earlier tasks of the run registered or set is not the inventory's. Nothing public tells the two apart."""
     manager = getattr(task_vars["hostvars"], "_variable_manager", None)
     volatile = getattr(manager, "_nonpersistent_fact_cache", None) or {}
-    return {str(host): set(names) for host, names in volatile.items()}
+    found = {str(host): set(names) for host, names in volatile.items()}
+    # A role that has run loads private variables by include_vars, as on the host that builds a first run's images.
+    for host, names in (getattr(manager, "_vars_cache", None) or {}).items():
+        found.setdefault(str(host), set()).update(name for name in names if name.startswith("__"))
+    return found
 
 
 class Resolver:

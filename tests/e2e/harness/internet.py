@@ -18,11 +18,11 @@ import urllib.request
 from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import DEFAULT_SOURCES
-from harness import acme_server, lab_images, support
+from harness import acme_server, lab_hosts, lab_images, support
 from harness.lab_hosts import docker
 
 SERVERS, BALANCER = "198.18.0.218", "198.18.0.219"
-CONTAINERS = {SERVERS: f"{support.LAB}-internet", BALANCER: f"{support.LAB}-balancer"}
+NAMES = {SERVERS: "internet", BALANCER: "balancer"}
 FOLDER = support.REPO / ".lab" / "internet"
 HUB, ACME = "registry-1.docker.io", "acme-v02.api.letsencrypt.org"
 # The bases that the Dockerfiles of inventories/prod name.
@@ -83,7 +83,9 @@ def make_certificates() -> None:
 
 
 def run_container(address: str, *command: str) -> None:
-    options = "--detach", f"--name={CONTAINERS[address]}", f"--network={support.LAB}", f"--ip={address}"
+    """It has the labels of a lab host, so that `make clean` removes it."""
+    options = ["--detach", f"--name={support.LAB}-{NAMES[address]}", f"--network={support.LAB}", f"--ip={address}"]
+    options += [f"--label=novacorrente_lab={support.LAB}", f"--label=novacorrente_lab_host={NAMES[address]}"]
     docker("run", *options, f"--volume={FOLDER}:/lab:ro", f"{support.LAB}/internet:latest", *command)
 
 
@@ -107,7 +109,7 @@ def hosts_file(records: t.Mapping[str, list[str]]) -> str:
 def point(records: t.Mapping[str, list[str]]) -> None:
     """Replaces the A records of the site."""
     (FOLDER / "records").write_text(hosts_file(records))
-    docker("kill", "--signal=HUP", CONTAINERS[SERVERS])
+    docker("kill", "--signal=HUP", f"{support.LAB}-{NAMES[SERVERS]}")
 
 
 def issuing_root() -> str:
@@ -156,7 +158,5 @@ def connect(container: str) -> None:
 
 
 def remove() -> None:
-    there = set(docker("ps", "--all", "--format={{.Names}}").split()) & set(CONTAINERS.values())
-    if there:
-        docker("rm", "--force", "--volumes", *there)
+    lab_hosts.remove(NAMES.values())
     shutil.rmtree(FOLDER, ignore_errors=True)

@@ -180,7 +180,9 @@ def test_a_second_run_changes_nothing():
 
     before = state()
     run = typed(f"ANSIBLE_STDOUT_CALLBACK=ansible.builtin.default {DEPLOY}")
-    assert run.recap().keys() >= ADDRESSES.keys() and run.changed() == {} and state() == before
+    assert set(run.recap()) == set(ADDRESSES)
+    assert run.changed() == {}
+    assert state() == before
     assert "healthy" in typed("corrente -e prod status").text
 
 
