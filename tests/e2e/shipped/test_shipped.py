@@ -5,6 +5,7 @@ The tests go on from each other. With E2E_KEEP=1 the machines stay, and `-k` goe
 """
 
 import http.client
+import itertools
 import json
 import re
 import socket
@@ -187,19 +188,24 @@ def test_a_second_run_changes_nothing():
 
 
 def test_with_one_edge_host_off_visitors_read_and_write_and_a_certificate_is_renewed():
-    admin = login()
+    admin, offsets = login(), itertools.count(1)
+
+    def write_and_read():
+        path = f"/api/v1/insights/{uuid.uuid4().hex}"
+        ask("PUT", path, {"title": path}, admin)
+        return ask("GET", path, headers=admin)["title"] == path
+
+    def read_table():
+        """Another row each time, so that MinIO answers and not the cache."""
+        return bool(ask("GET", f"/api/v1/tables/weather?limit=1&offset={next(offsets)}", headers=admin)["rows"])
+
     rented.cut_power("node1")
     try:
-
-        def write_and_read():
-            path = f"/api/v1/insights/{uuid.uuid4().hex}"
-            ask("PUT", path, {"title": path}, admin)
-            return ask("GET", path, headers=admin)["title"] == path
-
-        seconds = support.wait_for("the failover", lambda: all(write_and_read() for _each in range(4)), 120)
-        print(f"Visitors could write again after {seconds:.0f} s.")
-        assert all(write_and_read() for _each in range(30))
-        assert ask("GET", "/api/v1/tables/weather?limit=3&offset=5", headers=admin)["rows"]
+        # Each store has a failover of its own. MinIO stalls until it has noticed that a node is silent.
+        seconds = support.wait_for("insights", lambda: all(write_and_read() for _each in range(4)), 120)
+        later = support.wait_for("tables", lambda: all(read_table() for _each in range(10)), 90)
+        print(f"Visitors could write again after {seconds:.0f} s, and read tables after {seconds + later:.0f} s.")
+        assert all(write_and_read() and read_table() for _each in range(30))
         before = serial()
         rented.as_root("node2", f"{AGE}\nsystemctl start platform-certificates.service")
         support.wait_for("a new certificate", lambda: serial() != before, 60)
