@@ -26,6 +26,7 @@ plugin_routing:
     haproxy_server: {action_plugin: novacorrente.platform.cached}
     http_gate: {action_plugin: novacorrente.platform.cached}
     journal: {action_plugin: novacorrente.platform.cached}
+    desired_state: {action_plugin: novacorrente.platform.cached}
     minio_gate: {action_plugin: novacorrente.platform.cached}
     minio_settings: {action_plugin: novacorrente.platform.cached}
     mongodb_gate: {action_plugin: novacorrente.platform.cached}

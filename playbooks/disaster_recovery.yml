@@ -89,6 +89,7 @@
     __site_makes_nothing: true
     __site_in_full: true
     __needs_all_hosts: true
+    __recovery_holds: true
     # On empty hosts every image is new.
     image_scan_gate: false
     backup_paused: true
@@ -130,6 +131,7 @@
     restore_safety_copy: false
     restore_recovers: true
     __needs_all_hosts: true
+    __recovery_holds: true
 
 - name: Make sure that the data are back
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
@@ -176,6 +178,7 @@
     __site_makes_nothing: true
     __site_in_full: true
     __needs_all_hosts: true
+    __recovery_holds: true
     image_scan_gate: false
     # No release runs that a test could compare with.
     test_release_skip: true

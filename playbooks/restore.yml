@@ -40,73 +40,32 @@
   # A restore goes on when its controller dies.
   vars: {options_whole: true, lock_heartbeat: 0}
 
-- name: Find the applications that use the data
+# plugins/plugin_utils/_rollout/restore.py has the sequence.
+- name: Restore
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   # The play would end the run with its last host, before the lock is released.
   ignore_unreachable: true
+  vars_files: [backup.yml]
+  roles: [novacorrente.platform.platform]
   tasks:
     - name: Read which data the applications have
       ansible.builtin.setup:
         gather_subset: ["!all", "!min", local]
 
-# plugins/plugin_utils/_rollout/restore.py has the sequence.
-- name: Restore
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
-  gather_facts: false
-  become: true
-  vars_files: [backup.yml]
-  roles: [novacorrente.platform.platform]
-  tasks:
-    - name: Check the backup, hold the applications, and put the data into place
-      novacorrente.platform.restore_run: {do: replace, home: "{{ backup_home }}"}
-      register: restore_done
+    - name: Check the backup, hold the applications, put the data into place, and start the applications
+      ansible.builtin.import_tasks: internal/tasks/restore.yml
 
-    - name: Say what is left to do
-      ansible.builtin.debug:
-        msg: "{{ restore_done.left_to_do }}"
-      when: restore_done.left_to_do | length > 0
-
-# A graph that follows from the restored data is rebuilt, and migrations that they lack run again.
-- name: Update the tiers that depend on the restored data
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
-  gather_facts: false
-  become: true
-  # The play would end the run with its last host, before the lock is released.
-  ignore_unreachable: true
-  vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
-  vars:
-    restore_replaced: "{{ hostvars[backup_acting].restore_done | default({}) }}"
-  roles: [novacorrente.platform.platform]
-  tasks:
-    - name: Run the hooks of the tiers
-      ansible.builtin.include_tasks: ../roles/backup/tasks/after_restore.yml
-      loop: "{{ restore_replaced.hooks | default([]) }}"
-      loop_control:
-        loop_var: tier
-
-    # A hook's task with run_once fails every host of the play, the lock host too. The host that ran it has noted the problem.
-    - name: Keep the other hosts for the end of the run
-      ansible.builtin.meta: clear_host_errors
-
-    - name: Let visitors reach the applications again
-      novacorrente.platform.restore_run: {do: end, replaced: "{{ restore_replaced }}"}
+    - name: Keep the backup program's answer for later plays
+      ansible.builtin.set_fact: {restore_done: "{{ rollout.result }}"}
       run_once: true
 
-- name: Report the restore
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
-  gather_facts: false
-  tasks:
-    - name: Say what was restored, what is lost, and how to undo it
+    - name: Show the report as JSON
       ansible.builtin.debug:
         msg: "{{ restore_done.report }}"
-      when: restore_done.report | default('') | length > 0
+      run_once: true
+      when: restore_done.report | length > 0
 
-- name: Release the lock of the platform
+- name: Check the hosts, and release the lock of the platform
   import_playbook: internal/close.yml
-  vars:
-    # A restore does not need the connection.
-    rollout_outlived: >-
-      {{ hostvars[lookup('novacorrente.platform.hosts', 'acting', group='backup')].restore_done.goes_on
-         | default(false) }}

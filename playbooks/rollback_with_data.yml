@@ -20,61 +20,22 @@
   # A restore goes on when its controller dies.
   vars: {options_whole: true, options_no_tier: name the application by rollback_app, lock_heartbeat: 0}
 
-- name: Choose the recovery point
-  import_playbook: internal/choose_point.yml
-
 # plugins/plugin_utils/_rollout/data_rollback.py has the sequence.
-- name: Return the data to the recovery point
+- name: Return to the recovery point
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
   become: true
   # The play would end the run with its last host, before the lock is released.
   ignore_unreachable: true
-  vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
+  vars_files: [backup.yml]
   roles: [novacorrente.platform.platform]
   tasks:
-    - name: Check the point, hold the applications, set the newer writes aside, and restore the data
-      novacorrente.platform.recovery_point: {do: replace}
-      run_once: true
-      register: rollback_restored
+    - name: Read which data the applications have
+      ansible.builtin.setup:
+        gather_subset: ["!all", "!min", local]
 
-    - name: Start the applications again if their data are unchanged
-      ansible.builtin.include_tasks: ../roles/backup/tasks/after_restore.yml
-      loop: "{{ rollback_restored.outcome.hooks }}"
-      loop_control: {loop_var: tier}
+    - name: Check the point, hold the applications, return the data, and start the releases of that time
+      ansible.builtin.import_tasks: internal/tasks/roll_back_data.yml
 
-    - name: Release the lock and fail if the data are not back
-      novacorrente.platform.recovery_point: {do: give_up, outcome: "{{ rollback_restored.outcome }}"}
-      run_once: true
-
-- name: Plan the start of the point's releases
-  import_playbook: internal/recall.yml
-  vars: {rollout_wants: point, resume_apps: all, rollout_probe: false}
-
-- name: Start them
-  import_playbook: internal/roll.yml
-
-- name: End the hold
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
-  gather_facts: false
-  become: true
-  ignore_unreachable: true
-  vars_files: [../roles/rollout/vars/main.yml]
-  roles: [novacorrente.platform.platform]
-  tasks:
-    - name: Find the data that follow from the restored ones
-      novacorrente.platform.recovery_point: {do: following}
-      run_once: true
-      register: rollback_following
-
-    - name: Rebuild the data that follow from the restored ones
-      ansible.builtin.include_tasks: ../roles/backup/tasks/after_restore.yml
-      loop: "{{ rollback_following.hooks }}"
-      loop_control: {loop_var: tier}
-
-    - name: Record the releases, let visitors in, and say how to get the newer writes back
-      novacorrente.platform.recovery_point: {do: end}
-      run_once: true
-
-- name: Report and release the lock
+- name: Check the hosts, and release the lock
   import_playbook: internal/close.yml

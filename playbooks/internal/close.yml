@@ -1,7 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The end of every rollout. It releases the lock, notifies people, and fails the run if there were problems.
-# With rollout_outlived the lock stays, as something that the run began may outlive it.
 - name: Close the rollout
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

@@ -7,6 +7,8 @@
   become: true
   # A turn notices a lost host itself. The play would go on without anything being reported or undone.
   ignore_unreachable: true
+  # The hook `restored` may read the options of a restore.
+  vars_files: [../vars/backup.yml]
   tasks:
     - name: Conduct the phase
       ansible.builtin.import_tasks: tasks/phase.yml

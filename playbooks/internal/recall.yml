@@ -1,5 +1,5 @@
 ---
-# Plans a rollout of releases that the members have already. `rollout_wants` is rollback, point or restarts.
+# Plans a rollout of releases that the members have already. `rollout_wants` is rollback or restarts.
 - name: Read the releases of the members
   import_playbook: releases.yml
 

@@ -99,7 +99,7 @@ class ActionModule(RolloutAction):
             if not run.succeeded():
                 return {"failed": True, "msg": "\n".join(run.problems())}
             deployed = self.inputs.deployed
-            known = {"former": deployed.former(), "to_resume": deployed.to_resume(), "narrowed": deployed.is_narrowed()}
+            known = {"former": deployed.former(), "narrowed": deployed.is_narrowed()}
             run.record.apply("", {**known, "locked": time.time()})
         return run.record.rollout
 
@@ -133,13 +133,16 @@ class ActionModule(RolloutAction):
     def do_maintain(self) -> Result:
         return self.conduct(record.read(), Engine.maintain)
 
+    def do_resume(self) -> Result:
+        return self.conduct(record.read(), Engine.resume)
+
     def do_finish(self) -> Result:
         return self.conduct(record.read(), Engine.finish)
 
     def do_close(self) -> Result:
         """Releases the lock, shows the report, and notifies people."""
         with self.phase(record.read()) as driver:
-            driver.drive(driver.engine.close(self.inputs.flag("rollout_outlived")))
+            driver.drive(driver.engine.close())
             ending = records.ending_of(driver)
             playbook.show_report(driver)
             if not self._task.check_mode:

@@ -56,7 +56,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout imp
     rollback,
     tasks,
     turns,
-    with_data,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
@@ -114,7 +113,7 @@ class Questions(Inputs):
 
     def ask_has_passed(self) -> bool:
         """Whether there are releases to record as last known good."""
-        return any(self.run.passed(host) for host in self.managed)
+        return bool(self.run.record.announced) or any(self.run.passed(host) for host in self.managed)
 
     def ask_readdressed(self) -> str:
         hosts = [host for host in self.managed if self.inspected(host).get("former_address")] if self.run.facts else []
@@ -216,8 +215,10 @@ class Questions(Inputs):
     def ask_narrowed(self) -> bool:
         return self.run.record.narrowed
 
-    def ask_to_resume(self) -> Values:
-        return self.run.record.to_resume if self.run.succeeded() else {}
+    def ask_is_holding(self) -> bool:
+        """Whether a host has a hold that a deployment may have to end."""
+        record = self.run.record
+        return bool(record.desired.operations) or any(seen.marks or seen.pages for seen in record.observed.values())
 
     def ask_problems(self) -> list[str]:
         return self.run.problems()
@@ -239,13 +240,10 @@ class Questions(Inputs):
 
     def ask_rollback(self) -> dict[str, t.Any]:
         asked = self.flag("rollback_failed_only", False), str(self.variables.get("rollback_to") or "")
-        named = {**self.variables["rollout"], "back_to": rollback.target(self.reported, *asked).get("set", "")}
-        return {**rollback.rollback_facts(self.tiers, self.reported, self.host, *asked), "rollout": named}
-
-    def ask_point(self) -> dict[str, t.Any]:
-        choice = self.variables["rollback_choice"]
-        named = {**self.variables["rollout"], "back_to": choice["back_to"]}
-        return {**with_data.facts(self.tiers, self.reported, self.host, choice), "rollout": named}
+        reported, desired = self.reported, self.run.desired
+        chosen, named = rollback.choose(reported, desired, *asked)
+        facts = rollback.member_facts(self.tiers, reported, desired, chosen, self.host)
+        return {**facts, "rollout": {**self.variables["rollout"], **named}}
 
     def ask_restarts(self) -> dict[str, Values]:
         return maintenance.restart_facts(self.run, self.host)

@@ -29,8 +29,8 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Limit the run to the applications that share the data of rollback_app
-  novacorrente.platform.recovery_point: {do: scope}
+- name: Find out where a rollback of rollback_app would lead
+  novacorrente.platform.recovery_point: {do: choose, file: choice.json}
 """
 
 RETURN = r"""

@@ -217,6 +217,10 @@ options:
   set:
     description: The release set that O(state=proven) is about. With O(state=active), the one of a rollback.
     type: str
+  generation:
+    description: That of the record of what should run, when the run starts the release. Private to this collection.
+    type: float
+    version_added: 0.6.0
   restarted_since:
     description:
       - Seconds since the epoch. A member with a container that was started before is V(changed), and O(state=active) recreates such containers.
@@ -431,7 +435,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.journa
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks, missed
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
     SLOTS,
@@ -498,6 +502,7 @@ def main() -> t.NoReturn:
             "slots": {"type": "dict", "options": {slot: {"type": "int", "required": True} for slot in SLOTS}},
             "release": {"type": "str"},
             "set": {"type": "str"},
+            "generation": {"type": "float"},
             "restarted_since": {"type": "float"},
             "wait_timeout": {"type": "int", "default": 180},
             "keep_releases": {"type": "int", "default": 3},
@@ -519,7 +524,7 @@ def main() -> t.NoReturn:
     if not module.check_mode and module.params["state"] != "reported":
         disks.use_reserves(module.params["root"])
         Journal(module.params["root"]).claim()
-    member = Release(module, missed.Hold(module.params["root"], module.params["tier"]))
+    member = Release(module)
     states = {
         "staged": member.stage,
         "active": member.activate,

@@ -34,9 +34,8 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
-hooks:
-  description: The tiers whose task file C(restored.yml) has to run, in this order.
-  returned: by the phase C(replace)
-  type: list
-  elements: str
+result:
+  description: The exit status and the output of the backup program, as C(rc) and C(stdout).
+  returned: by the step C(restore)
+  type: dict
 """

@@ -75,10 +75,10 @@ options:
     type: dict
     default: {}
     version_added: 0.5.0
-  missed:
-    description: The rollouts that a host which is off is about to miss. Private to this collection.
+  desired:
+    description: A new generation of the record of what should run. Private to this collection.
     type: dict
-    version_added: 0.5.0
+    version_added: 0.6.0
   checkout:
     description: The holder's checkout, which later runs get as RV(deployed). Private to this collection.
     type: dict
@@ -145,6 +145,11 @@ deployed_at:
   returned: when O(state=taken)
   type: float
   version_added: 0.5.0
+desired:
+  description: The record of what should run. Private to this collection.
+  returned: when O(state=taken)
+  type: dict
+  version_added: 0.6.0
 held_by:
   description: The living holder.
   returned: when the lock was refused or lost
@@ -164,7 +169,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.files 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import ROOT, TreeFile, write_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks, missed, moves
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks, moves
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.deployments import Deployments
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.platform_lock import (
     LEASE,
@@ -236,8 +242,8 @@ def note(deployments: Deployments, holder: Record, params: Record) -> None:
     try:
         if params["checkout"] is not None:
             deployments.set_checkout(params["checkout"])
-        if params["missed"]:
-            missed.add(params["root"], params["missed"])
+        if params["desired"]:
+            stored.store(params["root"], params["desired"])
         if params["summary"]:
             deployments.add(holder, params["summary"])
     except OSError:
@@ -252,6 +258,7 @@ def act(path: str, params: Record, check: bool) -> Record:
     record = answer.pop("record", None)
     if params["state"] == "taken":
         answer.update(deployed=deployments.checkout(), deployed_at=deployments.checkout_time())
+        answer["desired"] = stored.read(params["root"])
     if check:
         return answer
     if found and found["run"] == params["run"]:
@@ -283,7 +290,7 @@ def main() -> None:
             "dead": {"type": "str", "default": ""},
             "outvoted": {"type": "bool", "default": False},
             "lock_hosts": {"type": "dict", "default": {}},
-            "missed": {"type": "dict"},
+            "desired": {"type": "dict"},
             "checkout": {"type": "dict"},
             "summary": {"type": "dict"},
             "intention": {"type": "dict"},

@@ -91,6 +91,11 @@ backups:
   returned: success
   type: dict
   sample: {mongodb: "2026-12-17T06:00:00Z"}
+compared:
+  description: The host's copy of the record of what should run, and what is observed. Private to this collection.
+  returned: always
+  type: dict
+  version_added: 0.6.0
 former:
   description: By the name under which they are stored, the data that no application has any more.
   returned: success
@@ -116,7 +121,8 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import conditions, missed, serving
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import observation, stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import conditions, serving
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
@@ -144,16 +150,17 @@ def main() -> t.NoReturn:
     for fault in serving.faults(module.params["root"], containers).values():
         if fault.app in tiers:
             tiers[fault.app]["faults"].append(fault.text)
-    for app in missed.held(module.params["root"]):
+    for app, cause in stored.fenced(module.params["root"]).items():
         if app in tiers:
-            tiers[app]["faults"] = [f"it has missed a rollout, so it is stopped. {missed.ADVICE}"]
+            tiers[app]["faults"] = [f"it {cause}, so it is stopped. {stored.ADVICE}"]
     if tiers:
         # The report has a row for each member and none for the host.
         list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
         list(tiers.values())[-1]["faults"] += [each.text for each in conditions.of_host(module.params["root"], 0)]
     directory = module.params["backups"]
     problems = backup_problems(directory, module.params["backup_tiers"])
-    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems, former=former())
+    found = {"tiers": tiers, "backups": backups(directory), "backup_problems": problems, "former": former()}
+    module.exit_json(changed=False, **found, compared=observation.for_status(module.params["root"]))
 
 
 def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:

@@ -40,7 +40,7 @@ def set_aside(settings: Settings, asked: Point) -> Point:
 
 
 def undo_of(aside: Point, earlier: t.Iterable[Point], resumes: bool) -> str:
-    """A repeated rollback finds half replaced data. The writes are in the point of its first attempt."""
+    """Returns the point of the first attempt, which has the writes, for a controller that does not name it."""
     last = next(each for each in earlier if set(each["apps"]) & set(aside["apps"]))
     return last["undo"] if resumes and last.get("returned_to") == aside["returned_to"] else aside["name"]
 
@@ -88,7 +88,11 @@ def return_to(settings: Settings, point: Point, aside: Point, resumes: bool, log
             aside, found, restored = prepare(settings, point, aside, scratch)
         except Exception as exc:  # each client has its own errors, and the applications can start again after any
             return {"unchanged": said(exc)}
-        aside["undo"] = undo_of(aside, points.load(settings), resumes)
+        known = points.load(settings)
+        aside["undo"] = aside.get("undo") or undo_of(aside, known, resumes)
+        # The first attempt may have ended before it set anything aside.
+        if not any(each["name"] == aside["undo"] for each in known):
+            aside["name"] = aside["undo"]
         points.add(settings, aside)
         attempt = Attempt(settings, f"the data of {', '.join(point['apps'])}", named=True)
         attempt.choose(found)

@@ -18,8 +18,9 @@ import typing as t
 import zoneinfo
 
 from ...plugins.module_utils._base import docker, files
-from ...plugins.module_utils._host import missed, moves
-from ...plugins.module_utils._host.applications import HELD
+from ...plugins.module_utils._desired import stored
+from ...plugins.module_utils._desired.holds import HELD
+from ...plugins.module_utils._host import moves
 
 SETTINGS = "/etc/platform-jobs"
 METRICS = "/var/lib/platform-exporter/metrics"
@@ -83,8 +84,8 @@ class Job:
         if objection := moves.objection():
             print(f"This run is left out. {objection}")
             return 0
-        if missed.Hold(self.settings()["root"], self.name).applies():
-            print(f"This run is left out, because the job has missed a rollout on this host. {missed.ADVICE}")
+        if cause := stored.Fence(self.settings()["root"], self.name).cause():
+            print(f"This run is left out, because the job {cause}. {stored.ADVICE}")
             return 0
         self.clear()
         # Not through the link: a rollout may move it while the job runs.

@@ -7,7 +7,8 @@ import json
 import typing as t
 
 from ...plugins.module_utils._base import port_check
-from ...plugins.module_utils._host import applications, missed, serving
+from ...plugins.module_utils._desired import stored
+from ...plugins.module_utils._host import applications, serving
 from ...plugins.module_utils._release.model import LABEL_PROJECT
 from ..ops_base.session import docker
 from .overview import root
@@ -40,7 +41,7 @@ def members(tier: str = "") -> list[Container]:
     listed = json.loads(docker("container", "inspect", *ids, check=False)) if ids else []
     listed = [each for each in listed if each["Config"]["Labels"].get("com.docker.compose.oneoff") != "True"]
     faults = {} if tier else serving.faults(root(), listed)
-    held = missed.held(root())
+    fenced = stored.fenced(root())
     for each in listed:
         labels, state = each["Config"]["Labels"], each["State"]
         health = (state.get("Health") or {}).get("Status", "healthy")
@@ -59,9 +60,9 @@ def members(tier: str = "") -> list[Container]:
             restarts=each["RestartCount"],
             health_path=labels.get(HEALTH, ""),
         )
-        if container["tier"] in held and state["Status"] != "running":
+        if container["tier"] in fenced and state["Status"] != "running":
             container["state"] = "behind"
-            container["problem"] = f"{container['tier']} has missed a rollout, so it is stopped. {missed.ADVICE}"
+            container["problem"] = f"{labels[TIER]} {fenced[labels[TIER]]}, so it is stopped. {stored.ADVICE}"
         found.append(container)
     return found
 

@@ -8,7 +8,8 @@ import pathlib
 
 from ...plugins.module_utils._base import certificate_series
 from ...plugins.module_utils._base.files import Json, read_json
-from ...plugins.module_utils._host import conditions, missed, platform_lock
+from ...plugins.module_utils._desired import observation, stored
+from ...plugins.module_utils._host import conditions, platform_lock
 from ...plugins.module_utils._host.deployments import Deployments
 from ...plugins.module_utils._release.on_disk import Releases
 
@@ -23,6 +24,7 @@ def problems(backup_place: int) -> Json:
         "conditions": list(map(dataclasses.asdict, conditions.of_host(root(), backup_place))),
         "switching": sorted(file.parent.name for file in pathlib.Path(root()).glob("*/switching")),
         "holder": platform_lock.live_holder(root()),
+        "compared": observation.for_status(root()),
     }
 
 
@@ -31,7 +33,7 @@ def history() -> Json:
     for link in pathlib.Path(root()).glob("*/current"):
         releases = Releases(root(), link.parent.name)
         images, current = releases.images(), releases.link("current")
-        if missed.Hold(root(), releases.tier).applies():
+        if stored.Fence(root(), releases.tier).cause():
             current = ""
         for each in releases.kept():
             release = each["release"]

@@ -7,7 +7,7 @@ import json
 import os
 import typing as t
 
-from ...plugins.module_utils._host import missed
+from ...plugins.module_utils._desired import stored
 from ..ops_base.session import Refusal, docker
 from .members import PROXY
 
@@ -26,7 +26,7 @@ def services_in(file: str) -> dict[str, t.Any]:
 
 def release(root: str, app: str) -> dict[str, t.Any]:
     """What it runs with, by the keys of platform_apps. It has no secret."""
-    if missed.Hold(root, app).applies():
+    if stored.Fence(root, app).cause():
         return {"behind": True}
     services = services_in(os.path.join(current(root, app), "compose.yml"))
     own = services["app"]

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs before the container engine starts, and keeps it from starting the containers that are behind.
+"""Runs before the container engine starts, and keeps it from starting the containers that are fenced.
 
 The engine leaves out a container with `restart: unless-stopped` that `docker stop` has stopped. This sets the same mark
 in the container's stored state. `docker start` and Compose remove it, so nothing has to be undone.
@@ -28,10 +28,10 @@ def keep_stopped(fence: Fence, data_root: str) -> None:
     for path in pathlib.Path(data_root, "containers").glob("*/config.v2.json"):
         try:
             container = files.read_json(path)
-            if not container.get(MARK) and fence.is_behind(container["Config"].get("Labels") or {}):
+            if not container.get(MARK) and (cause := fence.cause(container["Config"].get("Labels") or {})):
                 with files.replaced(path, mode=0o600) as stream:
                     stream.write(json.dumps({**container, MARK: True}).encode())
-                log.warning("Not starting %s: it has missed a rollout.", container["Name"].lstrip("/"))
+                log.warning("Not starting %s: it %s.", container["Name"].lstrip("/"), cause)
         except (OSError, ValueError, KeyError) as error:
             log.error("%s cannot be checked: %s", path, error)
 
@@ -41,5 +41,5 @@ def main(arguments: argparse.Namespace) -> None:
     deadline = time.monotonic() + ASKING_SECONDS
     while not fence.learn() and time.monotonic() < deadline:
         time.sleep(0.5)
-    if fence.own():
+    if fence.copy:
         keep_stopped(fence, files.read_json(DAEMON_SETTINGS, {}).get("data-root", "/var/lib/docker"))

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Learns from the lock hosts which rollouts this host has missed, and stops the containers that are behind."""
+"""Gets the record of what should run from the lock hosts, stops what it does not allow, and follows its holds."""
 
 from __future__ import annotations
 
@@ -14,7 +14,8 @@ import typing as t
 
 from ...plugins.module_utils._base import locks, web
 from ...plugins.module_utils._base.files import Json
-from ...plugins.module_utils._host import missed
+from ...plugins.module_utils._desired import holds, reconcile, stored
+from ...plugins.module_utils._desired.model import Desired
 from ...plugins.module_utils._release.model import LABEL_RELEASE, PROXY
 from . import healing, peers
 from .engine import ONE_OFF, SERVICE, TIER, Engine
@@ -28,40 +29,40 @@ class Fence:
     def __init__(self, settings: Json, engine: Engine) -> None:
         self.settings, self.engine = settings, engine
         self.host, self.root = settings["host"], settings["root"]
-        self.entries = missed.read(self.root)
+        self.copy = stored.read(self.root)
 
-    def known(self) -> missed.Entries:
-        """The entries in memory count too, since a full disk may not take them."""
-        return missed.merged(missed.read(self.root), self.entries)
+    def known(self) -> Json:
+        """Returns the newest copy. The one in memory counts too, since a full disk may not take it."""
+        return stored.newest(stored.read(self.root), self.copy)
 
     def learn(self) -> bool:
         """Returns whether a majority of the lock hosts was read. Each run has written on one of those."""
         lock_hosts = self.settings["lock_hosts"]
         reports = peers.reports_of(self.settings, [host for host in lock_hosts if host != self.host])
-        self.entries = missed.merged(self.known(), *(report.get("missed", {}) for report in reports.values()))
+        self.copy = stored.newest(self.known(), *(report.get("desired", {}) for report in reports.values()))
         try:
-            if self.entries != missed.read(self.root):
-                missed.add(self.root, self.entries)
+            if self.copy:
+                stored.store(self.root, self.copy)
         except OSError as error:
-            log.error("The missed rollouts cannot be stored: %s", error)
+            log.error("The record of what should run cannot be stored: %s", error)
         return healing.has_majority(lock_hosts, [self.host, *reports])
 
-    def own(self) -> t.Mapping[str, Json]:
-        return self.entries.get(self.host, {})
-
-    def is_behind(self, labels: t.Mapping[str, str]) -> bool:
-        """Each container counts with its own release, since two releases run during a switch."""
-        if labels.get(TIER) not in self.own() or labels.get(ONE_OFF, "").lower() == "true":
-            return False
-        return missed.Hold(self.root, labels[TIER], self.own()).applies_to(labels.get(LABEL_RELEASE, ""))
+    def cause(self, labels: t.Mapping[str, str], desired: Desired | None = None) -> str:
+        """Returns why a container must not run. Each counts with its own release, since two run during a switch."""
+        desired = desired or Desired.of(self.known())
+        if labels.get(TIER) not in desired.apps or labels.get(ONE_OFF, "").lower() == "true":
+            return ""
+        return stored.Fence(self.root, labels[TIER], desired, self.host).cause(labels.get(LABEL_RELEASE, ""))
 
     def running_behind(self) -> list[Json]:
-        listed = self.engine.listed() if self.own() else []
-        return [each for each in listed if each["State"] not in STOPPED and self.is_behind(each["Labels"])]
+        desired = Desired.of(self.known())
+        listed = self.engine.listed() if desired.apps else []
+        return [each for each in listed if each["State"] not in STOPPED and self.cause(each["Labels"], desired)]
 
     def stop_member(self, containers: list[Json]) -> None:
         """The proxy stops last, so that the application has its services to the end."""
-        log.warning("Stopping %s: it has missed a rollout. %s", containers[0]["Labels"][TIER], missed.ADVICE)
+        labels = containers[0]["Labels"]
+        log.warning("Stopping %s: it %s. %s", labels[TIER], self.cause(labels), stored.ADVICE)
         for is_proxy in (False, True):
             names = [each["Id"] for each in containers if (each["Labels"].get(SERVICE) == PROXY) == is_proxy]
             with concurrent.futures.ThreadPoolExecutor(len(containers)) as pool:
@@ -76,6 +77,15 @@ class Fence:
             locks.take(fcntl.lockf, stream.fileno(), wait=True)
             yield
 
+    def follow_holds(self, busy: threading.Lock) -> None:
+        """Begins and ends the holds that this host has missed. It needs no container engine."""
+        desired = Desired.of(self.known())
+        due = reconcile.of_holds(desired, self.host, holds.observe(self.root, desired))
+        if any(action.kind != reconcile.RESUME for action in due):
+            with busy, self.claimed():
+                # A run may have brought a newer copy meanwhile.
+                holds.apply(self.root, Desired.of(self.known()))
+
     def enforce(self, busy: threading.Lock) -> None:
         """``busy`` keeps the healer's other thread out. The claim does not, as it belongs to the whole process."""
         if not self.running_behind():
@@ -89,16 +99,20 @@ class Fence:
                 list(pool.map(self.stop_member, members.values()))
 
     def samples(self) -> list[Sample]:
-        return [Sample("platform_member_behind", 1, {"tier": app}) for app in missed.held(self.root, self.own())]
+        desired = Desired.of(self.known())
+        fenced = stored.fenced(self.root, desired, self.host)
+        behind = [app for app in fenced if fenced[app] != reconcile.MOVED and app not in desired.held]
+        return [Sample("platform_member_behind", 1, {"tier": app}) for app in behind]
 
     def watch(self, busy: threading.Lock) -> t.NoReturn:
         """Runs in its own thread, so that a slow health check does not delay it."""
         while True:
             try:
                 self.learn()
+                self.follow_holds(busy)
                 self.enforce(busy)
             except web.FAILURES as error:
-                log.error("The check for missed rollouts failed: %s", error)
+                log.error("The comparison with the record failed: %s", error)
             except Exception:  # the thread must outlive any answer of a peer or the engine
-                log.exception("The check for missed rollouts failed.")
+                log.exception("The comparison with the record failed.")
             time.sleep(self.settings["interval"])

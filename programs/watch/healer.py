@@ -67,7 +67,7 @@ class Healer:
         for key, record in list(self.records.items()) if time.monotonic() - self.checked < STALE_SECONDS else ():
             by_tier[key.partition("/")[0]].append(record)
         tiers = {name: healing.member_report(records, time.time()) for name, records in by_tier.items()}
-        return {"locked": self.locked(), "tiers": tiers, "missed": self.fence.known() if self.fence else {}}
+        return {"locked": self.locked(), "tiers": tiers, "desired": self.fence.known() if self.fence else {}}
 
     def check(self) -> dict[str, Json]:
         """Updates the records, and returns the containers by the same keys."""
@@ -117,7 +117,7 @@ class Healer:
         if decision != healing.RESTART:
             return decision
         with self.claimed() as free:
-            if not free or (self.fence and self.fence.is_behind(container["Config"]["Labels"])):
+            if not free or (self.fence and self.fence.cause(container["Config"]["Labels"])):
                 return healing.ROLLOUT
             # A restart that cannot be counted is not made.
             counted = {**self.records, key: healing.restarted(self.records[key], time.time())}

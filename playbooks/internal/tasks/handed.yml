@@ -6,4 +6,4 @@
   loop_control: {loop_var: rollout_planned, label: "{{ rollout_planned.title }}"}
 
 - name: Go on with the phase
-  ansible.builtin.include_tasks: phase.yml
+  ansible.builtin.include_tasks: "{{ rollout_phase_file | default('phase.yml') }}"

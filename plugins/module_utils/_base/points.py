@@ -17,6 +17,8 @@ class Point(t.TypedDict, total=False):
     # By application: its last known good release set, and the release that was to come.
     sets: dict[str, str]
     coming: dict[str, str]
+    # The first run that has tried to release on these data. Format version 5 lacks it.
+    first: str
     # By store: the names of the databases, buckets or volumes, and the moment to restore by the store's clock.
     data: dict[str, list[str]]
     moments: dict[str, float]

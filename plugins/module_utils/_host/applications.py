@@ -15,16 +15,14 @@ import re
 import typing as t
 
 from .._base.tree import read_file
+from .._desired import holds, stored
+from .._desired.model import Desired
 
 STATE = "/var/lib/platform-applications"
 # The data that no application has any more.
 FORMER = f"{STATE}/former.json"
 # The clusters that have applications, so that a run finds them after they have left the inventory.
 CLUSTERS = f"{STATE}/clusters.json"
-# Has a file for each application that waits for a restore.
-HELD = f"{STATE}/held"
-# Below the edge's directory. With the name of an application after it, the file turns on its maintenance page.
-PAGE = "run/api/held-"
 
 
 def former() -> dict[str, t.Any]:
@@ -44,9 +42,9 @@ def report(root: str) -> dict[str, t.Any]:
     apps = {}
     for path in sorted(glob.glob(os.path.join(glob.escape(root), "*", "live", "app.json"))):
         apps[path.split(os.sep)[-3]] = record_of(os.path.dirname(os.path.dirname(path)))
-    pages = glob.glob(os.path.join(glob.escape(root), "*", f"{PAGE}*"))
-    held = sorted(os.listdir(HELD)) if os.path.isdir(HELD) else []
-    closed = sorted(page.split(PAGE)[-1] for page in pages)
+    desired = Desired.of(stored.read(root))
+    held = sorted({*desired.held, *holds.observe(root, desired).unrecorded})
+    is_restoring = bool(desired.operations or desired.stale or holds.marks() or holds.pages(root))
     members = {path.split(os.sep)[-2] for path in glob.glob(os.path.join(glob.escape(root), "*", "current"))}
-    found = {"apps": apps, "former": former(), "held": held, "closed": closed, "tiers": sorted(members - set(apps))}
-    return {**found, "clusters": json.loads(read_file(CLUSTERS) or b"{}")}
+    found = {"apps": apps, "former": former(), "held": held, "tiers": sorted(members - set(apps))}
+    return {**found, "is_restoring": is_restoring, "clusters": json.loads(read_file(CLUSTERS) or b"{}")}

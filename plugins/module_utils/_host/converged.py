@@ -33,9 +33,9 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     tree_id,
     write_file,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.stored import Fence
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems, state_path
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import read_json
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.missed import Hold
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.configuration import LoadedConfiguration, release_name
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
@@ -93,7 +93,7 @@ class Converged:
         record = releases.recorded(here.release)
         if not record or releases.staged() != here.release or not known_good or known_good[0]["release"] != here.release or releases.switch.rollback_target():
             return None
-        if Hold(self.root, tier).applies():
+        if Fence(self.root, tier).cause():
             return None
         owner, files = resolve_owner(record["owner"]), releases.files(here.release)
         name = release_name(files, record["owner"], record.get("reloadable", []))

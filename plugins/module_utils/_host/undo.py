@@ -14,8 +14,8 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import stored
 from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import Haproxy
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import missed
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
     LABEL_PROJECT,
     SLOTS,
@@ -34,8 +34,8 @@ def haproxy(journal: Journal, inverse: dict[str, t.Any]) -> None:
 
 def containers(journal: Journal, inverse: dict[str, t.Any]) -> None:
     """Containers of a Compose ``project`` that were stopped. What is missing altogether is noticed when its release is staged."""
-    for app in missed.held(os.path.dirname(journal.base)):
-        # A member that has missed a rollout stays stopped until a deployment starts it.
+    for app in stored.fenced(os.path.dirname(journal.base)):
+        # A member that is fenced stays stopped until a deployment starts it.
         if inverse["project"] in [project_of(app, slot) for slot in SLOTS]:
             return
     rows = docker.output("ps", "--all", f"--filter=label={LABEL_PROJECT}={inverse['project']}", "--format={{json .}}", timeout=WAIT_TIMEOUT)

@@ -27,6 +27,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     tree_differences,
     write_tree,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.stored import Fence
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe_tree, only_scales, volumes_left
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.configuration import LoadedConfiguration, release_name
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
@@ -34,7 +35,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.eng
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.from_image import FromImage
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.live_files import LiveFiles
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
-    CAUGHT_UP,
     CHANGED,
     CURRENT,
     NEW,
@@ -56,24 +56,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Record, Releases
 
-MISSED = "it has missed a rollout"
-
-
-class Hold(t.Protocol):
-    """Knows which releases are behind, because the host was off during a rollout (_host/missed.py)."""
-
-    def applies_to(self, release: str) -> bool: ...
-
-    def end(self, release: str) -> None: ...
-
-    def resume(self, release: str) -> None: ...
-
 
 class Release:
     """The way of one member from a release to another. Each state has a method, which returns the result of the module."""
 
-    def __init__(self, module: AnsibleModule, hold: Hold | None = None) -> None:
-        self.module, self.hold = module, hold
+    def __init__(self, module: AnsibleModule) -> None:
+        self.module = module
         self.params: dict[str, t.Any] = module.params
         self.tier: str = self.params["tier"]
         self.releases = Releases(self.params["root"], self.tier)
@@ -83,6 +71,7 @@ class Release:
         self.data = DataDirectories(self.releases.base)
         self.engine = Engine(self.releases, module.check_mode)
         self.journal = Journal(self.params["root"])
+        self.fence = Fence(self.params["root"], self.tier)
 
     # States
 
@@ -96,9 +85,9 @@ class Release:
         self.check_owner(seen)
         wanted = self.wanted(release, self.params["services"])
         state, reasons = compare(wanted, seen)
-        if self.is_behind(seen.current or ""):
-            # Only a switch ends the hold, also if the healer has not stopped the member yet.
-            state, reasons = NEW if state == NEW else CHANGED, [MISSED, *reasons]
+        if cause := self.fence.cause():
+            # Only a switch lifts the fence, also if the healer has not stopped the member yet.
+            state, reasons = NEW if state == NEW else CHANGED, [f"it {cause}", *reasons]
         # What nobody has seen healthy is nothing to compare with, nor to roll back to.
         current = (seen.current or "") if seen.switched_from is None else seen.switched_from
         diff, scales = [], False
@@ -164,13 +153,13 @@ class Release:
         seen = self.seen(self.live.differ(live, owner))
         wanted = self.wanted(release, record["services"])
         state, reasons = compare(wanted, seen)
-        was_held = self.is_behind(seen.current or "")
+        was_held = bool(self.fence.cause())
         # Any other release is where a failed run goes back to.
         is_chosen = release == self.releases.staged() or bool(self.params["set"])
-        if not is_chosen and self.is_behind(release):
+        if not is_chosen and self.fence.cause(release):
             raise self.held_again(release, list(seen.containers))
-        if self.hold and is_chosen and (state != CURRENT or was_held):
-            self.hold.end(release)
+        if is_chosen and (state != CURRENT or was_held):
+            self.fence.lift(release, self.params.get("generation"))
         if was_held and state == NEW:
             # The host may have gone off during a switch. No retirement follows the start of a stopped member.
             self.engine.remove_others(self.place_for(wanted, seen), list(seen.containers))
@@ -231,7 +220,7 @@ class Release:
         back = self.last_switch.rollback_target() or ended or here
         if not back.release or not os.path.isdir(self.releases.path(back.release)):
             raise TreeError(f"tier: {self.tier!r} has no release before {here.release or 'this one'} on this host to roll back to.")
-        if self.is_behind(back.release) and not self.module.check_mode:
+        if self.fence.cause(back.release) and not self.module.check_mode:
             raise self.held_again(back.release, containers)
         if back != here and not any(c.is_healthy and _runs(c, back) for c in containers):
             # It was stopped meanwhile, and is started in the free slot as any other.
@@ -267,8 +256,6 @@ class Release:
             raise TreeError(f"tier: {self.tier!r} has no current release on this host that could be recorded as last known good.")
         files = self.releases.files
         known_good = add_known_good(earlier, self.params["set"], release, lambda before: describe_tree(files(before), files(release)))
-        if len(known_good) > 1 and known_good[0] not in earlier and self.is_behind(known_good[1]["release"]):
-            known_good[0][CAUGHT_UP] = known_good[1]["set"]
         changed = known_good != earlier
         if changed and not self.module.check_mode:
             self.releases.set_known_good(known_good)
@@ -297,7 +284,7 @@ class Release:
         for name in versions:
             slots[name] = slot_to_drain(Wanted(name, self.releases.recorded(name).get("services", [])), seen)
         releases = {"release_images": self.releases.images(), "slots_to_drain": slots}
-        behind = self.is_behind(answer["current"])
+        behind = bool(self.fence.cause())
         return {**answer, **between, "proven": known_good, "kept": kept, "behind": behind, **releases}
 
     def remove(self) -> dict[str, t.Any]:
@@ -318,9 +305,6 @@ class Release:
         containers = self.engine.sighted(containers, self.data.disks())
         pending = self.live.reload_owed() or self.loaded.differs(here.release)
         return Seen(here.release or None, containers, live_differs, pending, back.release if back else None, here.slot)
-
-    def is_behind(self, release: str) -> bool:
-        return bool(self.hold and self.hold.applies_to(release))
 
     def wanted(self, release: str, services: list[str]) -> Wanted:
         return Wanted(release, services, self.params["restarted_since"] or 0.0)
@@ -356,14 +340,14 @@ class Release:
     # Steps
 
     def held_again(self, back: str, containers: list[Container]) -> TreeError:
-        """Stops the member in place of a rollback to ``back``, which is behind."""
+        """Stops the member in place of a rollback to ``back``, which is fenced."""
         for release in {c.release for c in containers}:
-            t.cast(Hold, self.hold).resume(release)
+            self.fence.resume(release)
         if running := [c for c in containers if c.state in ("running", "restarting")]:
             self.engine.stop(running)
         return TreeError(
-            f"tier {self.tier}: the member is stopped and not rolled back, because its release {back} has missed a "
-            "rollout. `corrente deploy` with a working release starts it again."
+            f"tier {self.tier}: the member is stopped and not rolled back, because its release {back} "
+            f"{self.fence.cause(back)}. `corrente deploy` with a working release starts it again."
         )
 
     def check_owner(self, seen: Seen) -> None:

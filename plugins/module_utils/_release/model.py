@@ -52,8 +52,6 @@ REPLACES = re.compile(r"[0-9a-f]{12}_")
 SLOTS = ("a", "b")
 # Of how many last known good sets a member keeps the releases.
 KNOWN_GOOD_SETS = 5
-# A key of the first set after missed rollouts. Its value is the last set before them.
-CAUGHT_UP = "caught_up_from"
 
 
 class Place(t.NamedTuple):
@@ -80,6 +78,7 @@ class Container:
     blind_to: str = ""
     # It belongs to an entry of platform_apps.
     of_app: bool = False
+    tier: str = ""
 
     @property
     def is_healthy(self) -> bool:
@@ -110,6 +109,7 @@ def parse_containers(lines: str) -> list[Container]:
                 unhealthy="(unhealthy)" in row.get("Status", ""),
                 slot=slot_of(labels.get(LABEL_PROJECT, ""), labels.get(LABEL_TIER, "")),
                 of_app=LABEL_APP in labels,
+                tier=labels.get(LABEL_TIER, ""),
             )
         )
     return found

@@ -11,7 +11,7 @@ from __future__ import annotations
 import shlex
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import HELD, PAGE
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.holds import HELD, PAGE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import is_backing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import VOLUMES, data_names_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
@@ -108,10 +108,10 @@ def in_clusters(catalog: Catalog, host: str, names: t.Container[str]) -> list[st
 
 
 def closing(catalog: Catalog, host: str, root: str, names: t.Collection[str]) -> str:
-    """The shell command that marks the applications on a host. The host may be so empty that it has no Python."""
+    """The shell command that holds the applications for a recovery, on a host that may have no Python."""
     files = [f"{HELD}/{name}" for name in applications(catalog, host, names)]
     files += [page for name in names if catalog[name]["routes"] for page in page_of(catalog, host, root, name)]
-    lines = [f'mkdir -p "$(dirname {file})" && touch {file} && sync {file} "$(dirname {file})"' for file in files]
+    lines = [f'mkdir -p "$(dirname {file})" && : > {file} && sync {file} "$(dirname {file})"' for file in files]
     return "\n".join(["set -e; umask 022", *lines]) if lines else ""
 
 
@@ -137,10 +137,6 @@ def unmarking(names: t.Iterable[str]) -> str:
 def marks_of(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> list[str]:
     files = [shlex.quote(f"{HELD}/{name}") for name in names]
     return files + [page for name in names for page in page_of(catalog, host, root, name)]
-
-
-def asking(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> str:
-    return f'for file in {" ".join(marks_of(catalog, host, root, names))}; do test ! -e "$file" || echo held; done'
 
 
 def opening(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> str:

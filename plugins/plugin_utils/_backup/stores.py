@@ -118,8 +118,7 @@ def without_hosts(found: Backups, after: t.Container[str], off: t.Container[str]
             if backup["scheduled"]:
                 problems.append(f"This restore rebuilds {name} on all members, and {host} is off. Start it first.")
             else:
-                command = f"corrente playbook {name}_rebuild -e {name}_rebuild_member={host}"
-                notes.append(f"{host} is off, so its member of {name} was not rebuilt. When it is back, run: {command}")
+                notes.append(f"{host} is off. The first deployment after its return rebuilds its member of {name}.")
     return {"problems": problems, "notes": notes}
 
 

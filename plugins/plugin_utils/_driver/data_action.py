@@ -10,7 +10,8 @@ import typing as t
 from .._backup.inventory import Stores
 from .._base import hosts_off
 from .._rollout import record
-from .._rollout.action import RolloutAction
+from .._rollout.action import Result, RolloutAction
+from .._rollout.data_work import DataWork
 from .playbook import PhaseDriver, driver_in
 
 
@@ -32,3 +33,10 @@ class DataAction(RolloutAction):
             record.save(driver.site.run.record)
             for warning in dict.fromkeys(driver.engine.warnings):
                 driver.display.warn(warning)
+
+    def conduct(self, work_of: t.Callable[[PhaseDriver], DataWork]) -> Result:
+        """Returns the variable `rollout`, with the run's result. The flow has ended unless it has handed over turns."""
+        with self.driver() as driver:
+            driver.drive(work_of(driver).flow())
+        kept = driver.site.run.record
+        return {**kept.rollout, "result": kept.result, "changed": kept.checked is not None}

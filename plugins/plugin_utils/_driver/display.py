@@ -164,6 +164,8 @@ class Display:
     def answered(self, answer: Values) -> None:
         for line in answer.get("said", ()):
             self.say(line)
+        if "shown" in answer:
+            self.controller.echo(inert("\n".join(answer["shown"])))
         for warning in answer.get("warnings", ()):
             text = text_of(warning)
             if text not in self.warned:

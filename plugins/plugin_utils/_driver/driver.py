@@ -117,7 +117,7 @@ class Driver:
             case "clock":
                 return lambda: {"time": time.time()}
             case "say":
-                return lambda: {"said": arguments["lines"]}
+                return lambda: {"shown" if arguments.get("plain") else "said": arguments["lines"]}
             case "checkout":
                 return functools.partial(self.site.context().admission(), arguments["deployed"])
             case "probe_program":

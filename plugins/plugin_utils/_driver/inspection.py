@@ -112,7 +112,7 @@ def find_unchanged(site: Site, lenient: bool) -> Unchanged:
     if not unchanged.services:
         raise Unsuited("the certificates and services have to be checked")
     check_tiers(site, [tier for tier in inputs.tiers if tier not in unchanged.tiers])
-    if deployed.held or deployed.to_resume():
+    if any(report.get("is_restoring") for report in deployed.reports.values()):
         raise Unsuited("a restore has not ended")
     if deployed.former() or deployed.is_narrowed():
         raise Unsuited("the data of an application change")

@@ -143,8 +143,8 @@ class Site:
     def left_open(self, host: str) -> bool | None:
         return self.context().left_open(host)
 
-    def plan(self) -> Plan:
-        return self.of_run().plan()
+    def plan(self, *objections: str) -> Plan:
+        return self.of_run().plan(*objections)
 
     def relatives(self) -> Values:
         return self.context().deployed.groups()

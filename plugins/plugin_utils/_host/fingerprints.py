@@ -54,6 +54,8 @@ class Unchanged:
     services: bool = False
     staged: dict[str, dict[str, t.Any]] = dataclasses.field(default_factory=dict)
     record: dict[str, Values] = dataclasses.field(default_factory=dict)
+    # Those of the ``tiers`` that are skipped whatever they run.
+    alone: list[str] = dataclasses.field(default_factory=list)
 
 
 def digest_of_files(paths: t.Iterable[str]) -> str:
@@ -185,6 +187,7 @@ def leave_alone(found: Unchanged, entry: Values, seen: t.Mapping[str, Values]) -
     """The application is not staged, whatever it runs. A later run still finds what is due."""
     name, unknown = entry["name"], {"state": CURRENT, "reasons": [], "release": "", "current": "", "proven": []}
     found.tiers.append(name)
+    found.alone.append(name)
     for host in entry["hosts"]:
         known = seen.get(host, {}).get(name)
         found.staged.setdefault(host, {})[f"{entry['prefix']}_release"] = known["staged"] if known else unknown

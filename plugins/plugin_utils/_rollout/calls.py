@@ -20,6 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
     PREFLIGHT,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CHANGED, SLOTS, project_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.silences import alertmanagers_on
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import outcome, points, steps
@@ -29,6 +30,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
     DRY_RUN,
     MAINTENANCE,
     OLDER,
+    RESTART,
     Staged,
     Task,
     Values,
@@ -37,6 +39,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sta
 
 # The host of a module that runs on the controller.
 CONTROLLER = "the controller"
+# How long a member has to stay healthy after a restore. Its release has run before.
+RESTARTED_SECONDS = 5
 
 
 class Unresolved(Exception):
@@ -91,6 +95,12 @@ class Context(t.Protocol):
     def reported(self) -> Reported:
         """What staging has said of the members that the run is about."""
 
+    @property
+    def origin(self) -> str:
+        """What tells this checkout from others."""
+
+    def flag(self, name: str, default: bool = False) -> bool: ...
+
     def application(self, name: str) -> Application: ...
 
     def addresses(self, hosts: t.Sequence[str]) -> list[str]: ...
@@ -110,7 +120,7 @@ def of(task: Task, context: Context) -> list[Call]:
     step, run, variables = task.step, context.run, context.variables
     match step:
         case steps.Lock():
-            return [lock(run, "renewed", **missed(run, [task.turn.tier]))]
+            return [lock(run, "renewed")]
         case steps.Switch():
             return [switch(task, step, context)]
         case steps.Gate():
@@ -121,6 +131,10 @@ def of(task: Task, context: Context) -> list[Call]:
             return undrain(task, step, context)
         case steps.Retire():
             return [Call("release", {"state": "retired", "tier": step.tier, "root": variables["platform_root"]})]
+        case steps.Stop():
+            return [Call(command=holds.STOP.format(name=step.tier))]
+        case steps.AfterRestore():
+            return [app_command(task, step.name, context)]
         case steps.RecoveryPoint():
             return recovery_point(step, context)
         case steps.Migrate():
@@ -172,18 +186,6 @@ def lock_of(rollout: Values, state: str, **more: t.Any) -> Call:
     return Call("rollout_lock", arguments, host=rollout["keeper"])
 
 
-def missed(run: Run, tiers: t.Iterable[str]) -> dict[str, t.Any]:
-    """The option by which the lock hosts note the applications that change while a host of theirs is off."""
-    found: dict[str, dict[str, Values]] = {}
-    # A member that has the release of a plain rollback may go on. After one with data, it waits for a deployment.
-    back_to = "" if run.record.scope else run.back_to
-    for entry in (run.catalog[tier] for tier in tiers if tier in run.catalog):
-        for host in run.off if entry["kind"] == "application" and not entry["remote"] else ():
-            if host in entry["hosts"]:
-                found.setdefault(host, {})[entry["name"]] = {"time": run.record.rollout["started"], "set": back_to}
-    return {"missed": found} if found else {}
-
-
 def list_left_open(root: str) -> Call:
     """Prints something if a dead rollout has left temporary changes."""
     return Call(command=f"ls -A {shlex.quote(root)}/journal/open", reads=True)
@@ -194,7 +196,7 @@ def repair(root: str) -> Call:
 
 
 def record_as_good(run: Run, tier: str, root: str) -> Call:
-    name = run.back_to or run.record.rollout["run"]
+    name = run.good_set(tier)
     if run.catalog[tier]["remote"]:
         return Call("kubernetes_release", {"state": "proven", "tier": tier, "set": name})
     return Call("release", {"state": "proven", "tier": tier, "set": name, "root": root, "keep_releases": 0})
@@ -211,8 +213,10 @@ def switch(task: Task, step: steps.Switch, context: Context) -> Call:
     arguments = {"state": step.state, "tier": step.tier, "root": variables["platform_root"]}
     arguments.update(release=release_of(task, context.run)["release"], wait_timeout=variables["rollout_start_deadline"])
     if task.turn.way == OLDER:
-        arguments["set"] = context.run.back_to
-    if step.tier == variables["platform_restart"]:
+        arguments["set"] = context.run.good_set(step.tier)
+    if step.tier in context.run.desired.apps:
+        arguments["generation"] = context.run.desired.generation
+    if step.restarts or step.tier == variables["platform_restart"]:
         arguments["restarted_since"] = context.run.record.rollout["started"]
     return Call("release", arguments)
 
@@ -256,6 +260,8 @@ def timing(step: steps.Asking, variables: Values) -> dict[str, t.Any]:
     # After a reload nothing has started that could crash later.
     if step.step == "first answer" or (step.step == "gate after" and step.reloads):
         return {"min_healthy_time": 0}
+    if step.step == "gate restarted":
+        return {"min_healthy_time": RESTARTED_SECONDS}
     if step.step == "gate after" or step.lasting or isinstance(step, steps.LocalCanary) and not step.hook:
         return {"min_healthy_time": float(variables["rollout_gate_healthy_time"])}
     if step.step == "canary":
@@ -270,6 +276,8 @@ def gate(task: Task, step: steps.Gate, context: Context) -> list[Call]:
     addresses = context.application(step.tier).addresses
     # A host that did not answer is left as it is, if the policy allows that.
     absent = {task.host, *context.run.silent(), *context.run.left_behind(step.tier)}
+    if task.turn.kind == RESTART:
+        absent.update(set(addresses) - set(task.turn.hosts))
     arguments = {
         **question(task, context),
         "tier": step.tier,
@@ -293,7 +301,8 @@ def gate(task: Task, step: steps.Gate, context: Context) -> list[Call]:
 
 def drain(task: Task, step: steps.Drain, context: Context) -> list[Call]:
     """The old slot if the new release has started beside it, and otherwise the whole member."""
-    old = old_slot(task, context.run) if release_of(task, context.run).get("starts_first") else ""
+    is_beside = release_of(task, context.run).get("starts_first") and not step.whole
+    old = old_slot(task, context.run) if is_beside else ""
     slots = [step.slot or old] if step.slot or old else SLOTS
     seconds = context.application(step.tier).drain_seconds
     in_member = [] if step.dry else in_proxies(task, context, slots, str(seconds))
@@ -352,7 +361,7 @@ def app_command(task: Task, key: str, context: Context) -> Call:
 def recovery_point(step: steps.RecoveryPoint, context: Context) -> list[Call]:
     """The last two calls are made only if the first loses its connection, which does not show that the host is down."""
     seconds = float(context.variables["rollout_recovery_point_seconds"])
-    command = points.command("make", point=points.described(context.run, step.tier), seconds=seconds)
+    command = points.command("make", point=points.before_rollout(context.run, step.tier), seconds=seconds)
     hosts = hosts_off.acting(context.variables["groups"].get("backup", ()))
     if not hosts:
         return []

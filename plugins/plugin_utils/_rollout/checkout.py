@@ -73,6 +73,16 @@ def locked_in(text: str) -> Locked:
     return found
 
 
+def origin_of(inventory: str) -> str:
+    """Returns what tells the working copy with this directory from others. Empty if there is no such directory."""
+    if os.environ.get("CI") or os.environ.get("AWX_PRIVATE_DATA_DIR"):
+        return JOB
+    if not os.path.isdir(inventory):
+        return ""
+    place = f"{os.path.realpath(inventory)} {os.stat(inventory).st_ino}"
+    return hashlib.sha256(os.fsencode(place)).hexdigest()[:16]
+
+
 class Repository:
     """The one that has the directory ``inventory``. ``top`` is empty if there is none, or if it ignores that."""
 
@@ -126,16 +136,14 @@ class Repository:
         return [*own, *others][:MOST_FILES]
 
     def checkout(self, applications: t.Iterable[str], person: str) -> Checkout:
-        place = f"{self.inventory} {os.stat(self.inventory).st_ino}"
-        is_job = os.environ.get("CI") or os.environ.get("AWX_PRIVATE_DATA_DIR")
-        origin = JOB if is_job else hashlib.sha256(os.fsencode(place)).hexdigest()[:16]
+        origin = origin_of(self.inventory)
         found = Checkout(origin, sorted(applications), person=person, time=time.time())
         if not self.top:
             return found
         shown = self.git("log", "-1", "--format=%H%n%ct%n%an%n%s").encode(errors="replace").decode()
         commit, committed, author, subject = shown.split("\n")[:4]
         found = dataclasses.replace(found, commit=commit, committed=int(committed), author=author, subject=subject[:80])
-        files = {} if is_job else self.hashes(filter(str.isprintable, self.uncommitted()))
+        files = {} if origin == JOB else self.hashes(filter(str.isprintable, self.uncommitted()))
         email = self.git("var", "GIT_AUTHOR_IDENT").partition("<")[2].partition(">")[0] if files else ""
         return dataclasses.replace(found, files=files, email=email, outdated=self.outdated())
 

@@ -1,9 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sequence of a rollback with data, without any I/O. with_data.py chooses the point, and has the texts.
-
-playbooks/rollback_with_data.yml takes the lock and drives `choose` and `replace`. It runs the hooks that `replace` has
-named, and drives `give_up`, which ends a run whose data are not back. Then the engine starts the point's releases, the
-hooks of `following` run, and `end` lets visitors in.
+"""The sequence of a rollback with data, without any I/O. data_work.py has what follows the exchange of the data.
 
 Private to this collection.
 """
@@ -12,32 +8,23 @@ from __future__ import annotations
 
 import dataclasses
 import shlex
+import time
 import typing as t
 
 from ...module_utils._base.docker import REGISTRIES, ROUTE
+from ...module_utils._base.points import Point
+from ...module_utils._desired import reconcile
+from ...module_utils._desired.model import CLOSING, REPLACING, ROLLBACK, Operation
 from .._backup import holds
-from . import aftermath, points, with_data
+from .._backup.sharing import Group
+from . import intent, operations, points, rollback, with_data
 from .answers import Answer
 from .calls import Call
-from .data_work import DataWork, repeated_if_lost
+from .data_work import DataWork
 from .flows import Flow, Together
 from .members import Reported
 from .model import Values
 from .with_data import Choice, Refusal
-
-STAY_HELD = "The applications keep their maintenance page. Remove the cause, and run this again."
-
-
-@dataclasses.dataclass
-class Outcome:
-    """What `replace` has done, and what has to follow."""
-
-    is_restored: bool = False
-    # The connection was lost, so the lock has to stay.
-    goes_on: bool = False
-    # The applications whose data are unchanged, and whose hold ends. The hooks of some have to start them first.
-    resumed: list[str] = dataclasses.field(default_factory=list)
-    hooks: list[str] = dataclasses.field(default_factory=list)
 
 
 def images_of(releases: t.Mapping[str, t.Mapping[str, str]], reported: Reported, host: str) -> list[str]:
@@ -51,54 +38,84 @@ def images_of(releases: t.Mapping[str, t.Mapping[str, str]], reported: Reported,
 
 @dataclasses.dataclass(kw_only=True)
 class DataRollback(DataWork):
-    """``reported`` has the releases of the applications that share the data of ``app``."""
+    """Returns ``app`` and those that share its data to the recovery point ``point``, by default the last one.
+
+    The run's `result` says whether the restore `goes_on` without a connection.
+    """
 
     app: str
-    reported: Reported
-    # The name of the inventory, for the commands that people are told.
-    environment: str
-    # Whether an earlier rollback has not ended. `choose` finds that out.
-    was_held: bool = False
+    point: str
+    sharing: t.Mapping[str, Group]
+    # What their members have reported.
+    reported: dict[str, dict[str, Values | None]] = dataclasses.field(default_factory=dict)
 
     # Choosing
 
-    def choose(self, name: str) -> Flow[Choice | Refusal]:
-        """Changes nothing. ``name`` is that of a point, or empty."""
-        yield Together([self.look_for_hold(host) for host in self.hosts])
-        try:
-            choice = yield from self.find_point(name)
-        except Refusal as cause:
-            refusal = Refusal(f"Nothing was changed. {cause}")
-            self.engine.problem(str(refusal))
-            return refusal
-        platform = self.engine.platform.context(self.engine.keeper).variables["platform_name"]
-        if choice["done"]:
-            self.engine.problem(choice["text"])
-        elif self.in_check_mode or self.stores.options.confirm != platform:
-            advice = f"To roll back, run this with -e restore_confirm={platform} and without --check."
-            self.engine.problem(f"Nothing was changed. {advice}")
-        return choice
+    @property
+    def unfinished(self) -> Operation | None:
+        """An earlier operation that still holds the application."""
+        for each in self.run.desired.operations:
+            if self.app in each.apps and reconcile.is_unfinished(each, self.run.record.observed):
+                return each
+        return None
 
-    def look_for_hold(self, host: str) -> Flow[None]:
-        command = holds.asking(self.stores.catalog, host, self.engine.root_of(host), list(self.engine.tiers))
-        answer = yield from repeated_if_lost(Call(command=command, host=host, reads=True))
-        if answer.output.split()[-1:] == ["held"]:
-            self.was_held = True
+    @property
+    def was_held(self) -> bool:
+        """Whether an earlier run may have left the data half replaced. One of format version 5 left only its marks."""
+        return self.app in self.run.held(())
 
-    def find_point(self, name: str) -> Flow[Choice]:
-        """Raises Refusal."""
-        sharing = self.run.record.sharing
+    def almost_done(self) -> Operation | None:
+        def is_same(each: Operation) -> bool:
+            is_named = self.point in ("", each.point, each.point.rpartition("-")[2])
+            return each.kind == ROLLBACK and self.app in each.apps and is_named
+
+        return operations.almost_done(self.run.desired, is_same, self.run.record.rollout.get("started") or time.time())
+
+    def choose(self) -> Flow[Choice]:
+        """Changes nothing. Raises Refusal."""
         if not self.backup_host:
             raise Refusal("The inventory has no group backup, so there are no recovery points.")
-        if self.app not in sharing:
-            accepted = f"Accepted is an application with data on the platform: {', '.join(sharing) or 'there is none'}."
+        if self.app not in self.sharing:
+            names = ", ".join(self.sharing) or "there is none"
+            accepted = f"Accepted is an application with data on the platform: {names}."
             raise Refusal(f"rollback_app (APP) is {self.app!r}. {accepted}")
+        if not self.run.record.is_loaded:
+            yield from self.reconciler.load({}, dry=True)
+        group, name, earlier = self.sharing[self.app], self.point, self.unfinished
+        if ending := self.almost_done():
+            text = f"The data of {', '.join(ending.apps)} are back at {ending.point}. This ends that rollback."
+            releases: dict[str, dict[str, str]] = {app: {} for app in ending.sets}
+            return Choice(point={"name": ending.point}, sets=ending.sets, releases=releases, done=False, text=text)
+        if earlier and earlier.kind != ROLLBACK and earlier.phase == REPLACING:
+            command = self.reconciler.command(earlier.command)
+            self.run.record.advice = [earlier.command]
+            raise Refusal(f"A restore of the data of {self.app} has not ended. End it first, by `{command}`.")
         known = (yield from self.ask("list"))["points"]
+        if earlier and earlier.kind == ROLLBACK and earlier.phase in (CLOSING, REPLACING):
+            name = name or earlier.point
+        elif self.was_held and not name:
+            own = [each for each in known if self.app in each["apps"]]
+            name = own[0].get("returned_to", "") if own else ""
+        yield from self.read_members(group["apps"])
         reported = with_data.without_hosts(self.reported, self.run.off)
-        choice = with_data.choose(self.app, sharing[self.app], known, reported, name, self.was_held)
+        choice = with_data.choose(self.app, group, known, reported, self.run.desired, name)
         if not choice["done"]:
             yield from self.ask("check", point=choice["point"])
         return choice
+
+    def read_members(self, apps: t.Sequence[str]) -> Flow[None]:
+        catalog = holds.with_stand_in(self.stores.catalog, self.hosts)
+        self.reported = {app: dict.fromkeys(catalog[app]["hosts"]) for app in apps}
+
+        def read(host: str) -> Flow[None]:
+            for app in [app for app in apps if host in self.reported[app]]:
+                answer = Answer((yield self.reading(app, host)))
+                if answer.failed:
+                    self.engine.warnings.append(f"{app} on {host}: {answer.message}")
+                else:
+                    self.reported[app][host] = answer.values
+
+        yield Together([read(host) for host in self.hosts])
 
     def ask(self, do: str, **request: t.Any) -> Flow[Values]:
         """Raises Refusal."""
@@ -110,24 +127,41 @@ class DataRollback(DataWork):
 
     # Replacing the data
 
-    def replace(self, choice: Choice) -> Flow[Outcome]:
-        """Does nothing after a refusal."""
-        if self.run.succeeded():
-            yield Together([self.pull_images(choice, host) for host in self.hosts])
-        # Applications that an interrupted rollback holds have no visitors to spare.
-        if self.run.succeeded() and self.stores.options.check and not self.was_held:
-            yield from self.check(choice)
-        if not self.run.succeeded():
-            return Outcome()
-        failed = yield from self.hold(self.held(choice))
-        for host, cause in failed.items():
-            self.engine.problem(f"Applications on {host} could not be stopped: {cause}")
-        if failed:
-            return self.unchanged(choice)
-        return (yield from self.return_data(choice))
+    def replace(self) -> Flow[None]:
+        self.run.record.result["goes_on"] = False
+        try:
+            choice = yield from self.choose()
+        except Refusal as cause:
+            self.engine.problem(f"Nothing was changed. {cause}")
+            return
+        if choice["done"]:
+            self.engine.problem(choice["text"])
+            return
+        yield Call("say", {"lines": choice["text"].splitlines(), "plain": True})
+        platform = self.reconciler.variables["platform_name"]
+        if self.in_check_mode or self.stores.options.confirm != platform:
+            advice = f"To roll back, run this with -e restore_confirm={platform} and without --check."
+            self.engine.problem(f"Nothing was changed. {advice}")
+        elif ending := self.almost_done():
+            yield from self.take_up(ending)
+        else:
+            yield from self.check_and_return(choice)
 
-    def held(self, choice: Choice) -> list[str]:
-        return [name for name in self.applications if name in choice["releases"]]
+    def check_and_return(self, choice: Choice) -> Flow[None]:
+        was_held, point = self.was_held, choice["point"]
+        yield Together([self.pull_images(choice, host) for host in self.hosts])
+        # Applications that an interrupted rollback holds have no visitors to spare.
+        if self.run.succeeded() and self.stores.options.check and not was_held:
+            answer = yield from self.request("try", choice, self.name)
+            if problem := points.answer_in(answer.values).get("problem"):
+                self.engine.problem(f"Nothing was stopped or changed. {problem}")
+        if not self.run.succeeded():
+            return
+        command = ["rollback", self.app, "--with-data", "--point", point["name"]]
+        new = self.operation(ROLLBACK, command, list(point["data"]), self.sharing[self.app]["apps"], "")
+        new.point, new.restarts = point["name"], []
+        if begun := (yield from self.begin(new)):
+            yield from self.return_data(choice, begun.first, was_held)
 
     def pull_images(self, choice: Choice, host: str) -> Flow[None]:
         """The old releases could not start on the restored data without them. A cluster pulls its own."""
@@ -143,61 +177,39 @@ class DataRollback(DataWork):
                 self.engine.problem(f"Nothing was changed. {host} cannot get {image}: {cause}")
                 return
 
-    def request(self, do: str, choice: Choice) -> Flow[Answer]:
-        """Has the backup host work on the chosen point."""
+    def request(self, do: str, choice: Choice, first: str, resumes: bool = False) -> Flow[Answer]:
+        """Has the backup host work on the chosen point. What it sets aside gets the name of the ``first`` run."""
         yield self.end_drills()
-        aside = points.described(self.run, self.app)
-        command = points.command(do, point=choice["point"], aside=aside, resumes=self.was_held)
+        group, apps = self.sharing[self.app], rollback.histories(self.reported, self.run.desired)
+        sets = {name: app.set for name, app in apps.items() if app.set}
+        aside = Point(name=self.name, apps=group["apps"], data=group["data"], sets=sets, coming={})
+        # After an attempt of format version 5, only the backup host knows the first run.
+        if first != self.name or not resumes:
+            aside["undo"] = first
+        command = points.command(do, point=choice["point"], aside=aside, resumes=resumes)
         return Answer((yield self.with_logins(command, choice["point"]["data"])))
 
-    def check(self, choice: Choice) -> Flow[None]:
-        """Restores the point beside the platform while the applications serve."""
-        answer = yield from self.request("try", choice)
-        if problem := points.answer_in(answer.values).get("problem"):
-            self.engine.problem(f"Nothing was stopped or changed. {problem}")
-
-    def return_data(self, choice: Choice) -> Flow[Outcome]:
+    def return_data(self, choice: Choice, first: str, was_held: bool) -> Flow[None]:
         """Sets the newer writes aside, and restores the point."""
-        answer = yield from self.request("return", choice)
+        answer = yield from self.request("return", choice, first, was_held)
         told = points.answer_in(answer.values)
+        draft, own = self.replacing()
         if "undo" in told:
-            self.run.record.notes += with_data.way_back(self.app, choice["point"], told, self.environment)
-            return Outcome(is_restored=True)
-        outcome = self.unchanged(choice) if "unchanged" in told else Outcome(goes_on=answer.lost)
-        self.engine.problem(f"The data were not rolled back: {told.get('unchanged') or told['problem']}")
-        self.engine.problem("The applications keep their releases and data." if outcome.resumed else STAY_HELD)
-        if outcome.goes_on:
-            name = self.run.record.rollout["run"]
-            self.engine.problem(f"The restore may go on, so the lock stays. repair.yml -e repair_lock={name} ends it.")
-        return outcome
-
-    def unchanged(self, choice: Choice) -> Outcome:
-        """This run has not touched the data. An earlier one that has not ended may have."""
-        resumed = [] if self.was_held else self.held(choice)
-        return Outcome(resumed=resumed, hooks=self.restarted(resumed))
-
-    def give_up(self, outcome: Outcome) -> Flow[bool]:
-        """After the hooks. Returns whether the run has ended, since the data are not back."""
-        yield from self.end_hold(outcome.resumed)
-        if self.run.succeeded():
-            return False
-        state = "left" if outcome.goes_on else "released"
-        yield from self.engine.unlock(state, **aftermath.for_lock_host(self.run))
-        return True
-
-    # After the start of the point's releases
-
-    def following(self, choice: Choice) -> list[str]:
-        """The tiers whose hook `restored` rebuilds their data from the restored ones."""
-        if not self.run.succeeded():
-            return []
-        after = self.stores.plan(list(choice["point"]["data"]), "")["after"]
-        return [name for name in after if name not in self.applications]
-
-    def end(self, choice: Choice) -> Flow[None]:
-        # The releases are recorded first: without the hold, a repeated run takes the rollback for complete.
-        yield from self.engine.finish()
-        if self.run.succeeded():
-            yield from self.end_hold(self.held(choice))
+            own.replaced, own.sets = True, dict(choice["sets"])
+            undo, command = told["undo"], self.reconciler.command
+            own.report += with_data.way_back(self.app, choice["point"], undo, told["days"], command)
+            own.report += self.stores.plan(own.stores, "")["notes"]
+            for name in draft.apps.keys() & own.sets:
+                intent.return_to(draft.apps[name], own.sets[name], self.engine.platform.context(self.hosts[0]).origin)
         else:
-            self.engine.problem(STAY_HELD)
+            self.engine.problem(f"The data were not rolled back: {told.get('unchanged') or told['problem']}")
+        if answer.lost:
+            self.run.record.result["goes_on"] = True
+            repair = self.reconciler.command(["playbook", "repair", "-e", f"repair_lock={self.name}"])
+            again = f"Then run `{self.reconciler.command(own.command)}`."
+            self.engine.problem(f"The restore may go on, so the lock stays. `{repair}` releases it. {again}")
+        # This run has not touched the data, but an earlier one may have.
+        if own.replaced or ("unchanged" in told and not was_held):
+            operations.go_on(draft, own, self.run.catalog, has_changed=own.replaced)
+            if (yield from self.reconciler.write(draft)) and not own.replaced:
+                self.engine.problem("The applications keep their releases and data.")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restore and a rollback with data share: calls to the backup host, and the hold of applications. Pure.
+"""What a restore and a rollback with data share: the hold, and all that follows the exchange of the data.
 
 Private to this collection.
 """
@@ -10,19 +10,23 @@ import dataclasses
 import json
 import typing as t
 
+from ...module_utils._desired.model import CLOSING, REPLACING, ROLLBACK, STARTING, Desired, Operation
+from ...module_utils._release.model import NEW
 from .._apps.records import data_names_of
 from .._backup import holds
 from .._backup.options import Options
 from .._backup.stores import RestorePlan
 from .._base.values import plain
 from .._catalog.catalog import Catalog
-from . import calls
+from . import calls, operations, restarts, rollback
 from .answers import Answer
 from .calls import Call
 from .engine import Engine
 from .flows import Flow, Together, on
-from .model import Values
-from .state import Run
+from .model import Turn, Values
+from .parallel import Round
+from .reconciler import Reconciler
+from .state import DONE, RESTARTED, Run
 
 # By host, why a step has failed there.
 Causes = dict[str, str]
@@ -65,10 +69,147 @@ class DataWork:
     def applications(self) -> list[str]:
         return list(data_names_of(self.stores.catalog))
 
-    def restarted(self, names: t.Iterable[str]) -> list[str]:
-        """The applications among them that the hook `restored` starts. A job has only its timer."""
-        catalog = self.stores.catalog
-        return [name for name in names if name in self.applications and "restored" in catalog[name]["hooks"]]
+    @property
+    def reconciler(self) -> Reconciler:
+        return self.engine.reconciler
+
+    @property
+    def name(self) -> str:
+        return str(self.run.record.rollout["run"])
+
+    # The sequence
+
+    def flow(self) -> Flow[None]:
+        """Goes from the first check to the open site. It ends early at turns that need task files, as `roll` does."""
+        rebuilding = [self.engine.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
+        starting = [self.start, self.engine.turns_of(restarts.refills)]
+        yield from self.engine.proceed([self.first_stage, *rebuilding, *starting, self.open])
+
+    def first_stage(self) -> Flow[t.Sequence[Round]]:
+        yield from self.replace()
+        return []
+
+    def replace(self) -> Flow[None]:
+        """Checks, holds the applications, and exchanges the data. If they are whole, the operation is `starting`."""
+        raise NotImplementedError
+
+    @property
+    def starting(self) -> Operation | None:
+        return operations.own(self.run.desired, self.name, STARTING)
+
+    def rebuilds(self, run: Run) -> list[Turn]:
+        return restarts.rebuilds(run, self.starting.derived) if self.starting else []
+
+    def start(self) -> Flow[t.Sequence[Round]]:
+        """Returns the turns that start the applications, each after those that it uses."""
+        operation, run = self.starting, self.run
+        if not operation:
+            return []
+        yield from self.reconciler.observe()
+        found = []
+        waiting = run.held(operation.apps if not self.stores.options.recovers else ()) + run.desired.held
+        for name, entry in run.catalog.items():
+            if name not in (*operation.apps, *operation.restarts) or name in waiting:
+                continue
+            run.record.checked = [*(run.record.checked or ()), name]
+            if entry["remote"]:
+                found += yield from self.start_in_cluster(name, operation)
+                continue
+            releases = restarts.releases_to_start(run, name)
+            for host, release in releases.items():
+                self.engine.platform.note(host, {f"{entry['prefix']}_release": {"state": NEW, "release": release}})
+            hosts = [host for host in releases if restarts.has_to_start(run, operation, name, host)]
+            found += restarts.on_hosts(entry, operation, hosts)
+        return [[turn] for turn in found]
+
+    def start_in_cluster(self, name: str, operation: Operation) -> Flow[list[Turn]]:
+        entry = self.run.catalog[name]
+        host = holds.with_stand_in(self.stores.catalog, self.hosts)[name]["hosts"][0]
+        if name in operation.sets:
+            told = yield self.reading(name, host)
+            app = rollback.histories({name: {host: None if told.get("failed") else told}}, self.run.desired)[name]
+            if not (one := app.as_of(operation.sets[name])):
+                self.engine.problem(f"{name} was not started: {told.get('msg') or 'its release is not kept.'}")
+                return []
+            self.engine.platform.note(host, {f"{entry['prefix']}_release": {**told, "release": one.releases[host]}})
+        return restarts.in_cluster(entry, operation, host)
+
+    def reading(self, name: str, host: str) -> Call:
+        if self.run.catalog[name]["remote"]:
+            return Call("kubernetes_release", {"state": "reported", "tier": name}, host=host)
+        return Call("release", {"state": "reported", "tier": name, "root": self.engine.root_of(host)}, host=host)
+
+    def open(self) -> Flow[t.Sequence[Round]]:
+        """Lets visitors in, even if a member has not started: the data are whole, and a deployment fixes the rest."""
+        if operation := self.starting:
+            yield Together([self.record_as_good(operation, host) for host in self.hosts])
+            resumed = [] if self.stores.options.recovers else [*operation.apps, *operation.pages]
+            yield from self.reconciler.open_site(only_own=True, resumed=resumed)
+        return []
+
+    def record_as_good(self, operation: Operation, host: str) -> Flow[None]:
+        """The members keep the releases of the sets that they have recorded."""
+        self.run.record.rollout["back_sets"] = operation.sets
+        for name in operation.sets if operation.kind == ROLLBACK else ():
+            if self.run.outcomes.get((name + RESTARTED, host)) == DONE:
+                answer = Answer((yield on(host, calls.record_as_good(self.run, name, self.engine.root_of(host)))))
+                if answer.is_error:
+                    self.engine.warnings.append(f"{name} on {host} was not recorded as good: {answer.message}")
+
+    # The record
+
+    def operation(self, kind: str, command: list[str], stores: list[str], names: list[str], only: str) -> Operation:
+        """Returns the operation that holds ``names``. Those are applications, and services with routes."""
+        catalog, after = self.stores.catalog, self.stores.plan(stores, only)["after"]
+        return Operation(
+            kind,
+            command,
+            first=self.name,
+            run=self.name,
+            began=self.run.record.rollout["started"],
+            stores=stores,
+            derived=[name for name in after if name not in self.applications],
+            apps=[name for name in names if name in self.applications],
+            pages=[name for name in names if catalog[name]["routes"]],
+            edges=[name for name, entry in catalog.items() if entry["kind"] == "edge"],
+            restarts=[name for name in after if name in self.applications],
+        )
+
+    def take_up(self, earlier: Operation) -> Flow[None]:
+        """Goes on with an operation whose data are in place. One that was opening has nothing left to start."""
+        draft = self.reconciler.draft()
+        own = draft.operations[self.run.desired.operations.index(earlier)]
+        own.run = self.name
+        self.run.record.checked = list(own.apps)
+        yield from self.reconciler.write(draft)
+        yield Call("say", {"lines": [f"The data were in place already, so this run only ends that {own.kind}."]})
+
+    def begin(self, new: Operation) -> Flow[Operation | None]:
+        """Records the operation, holds its applications, and fences them. Returns it if the data may be replaced now.
+
+        Its `first` is an earlier run if that has left the data half replaced.
+        """
+        draft = self.reconciler.draft()
+        operations.begin(draft, new)
+        self.run.record.checked = []
+        if not (yield from self.reconciler.write(draft)):
+            return None
+        failed = yield from self.hold(new.apps, new.pages)
+        for host, cause in failed.items():
+            self.engine.problem(f"No data were replaced, because applications on {host} could not be stopped: {cause}.")
+        draft = self.reconciler.draft()
+        own = draft.operations[-1]
+        if failed and own.phase == CLOSING:
+            operations.go_on(draft, own, self.run.catalog, has_changed=False)
+        elif not failed:
+            operations.fence(draft, own)
+        is_written = yield from self.reconciler.write(draft)
+        return own if is_written and not failed else None
+
+    def replacing(self) -> tuple[Desired, Operation]:
+        """Returns a draft of the record, and this run's operation in it."""
+        draft = self.reconciler.draft()
+        return draft, t.cast(Operation, operations.own(draft, self.name, REPLACING))
 
     # The backup host
 
@@ -82,28 +223,15 @@ class DataWork:
 
     # The hold
 
-    def hold(self, names: t.Sequence[str]) -> Flow[Causes]:
-        """Gives their visitors the maintenance page, and stops them. All hosts end a step before the next begins."""
-        catalog = holds.with_stand_in(self.stores.catalog, self.hosts)
-        if failed := (yield from self.fence(names)):
-            return failed
-
-        def closing(host: str) -> list[Call]:
-            return commands(holds.closing(catalog, host, self.engine.root_of(host), names))
-
-        yield from self.on_all_hosts(closing, failed)
-        for name in holds.stop_order(catalog, names):
+    def hold(self, apps: t.Sequence[str], pages: t.Sequence[str]) -> Flow[Causes]:
+        """Gives visitors the maintenance page, and stops the applications. All hosts end a step before the next."""
+        failed: Causes = {}
+        if apps or pages:
+            answers = yield from self.reconciler.observe(closes=True)
+            failed = {host: answer.message for host, answer in answers.items() if answer.is_error}
+        for name in holds.stop_order(self.stores.catalog, apps):
             yield from self.stop(name, failed)
         return {host: failed[host] for host in self.hosts if host in failed}
-
-    def fence(self, names: t.Sequence[str]) -> Flow[Causes]:
-        """Keeps their members on a host that is off stopped when it returns."""
-        missed = calls.missed(self.run, names)
-        if not missed or self.in_check_mode:
-            return {}
-        call = calls.lock(self.run, "renewed", **missed)
-        answer = Answer((yield call))
-        return {call.host: answer.message} if answer.failed else {}
 
     def stop(self, name: str, failed: Causes) -> Flow[None]:
         catalog = holds.with_stand_in(self.stores.catalog, self.hosts)
@@ -114,18 +242,6 @@ class DataWork:
             return commands(holds.stopping(catalog, host, [name]))
 
         yield from self.on_all_hosts(stopping, failed)
-
-    def end_hold(self, names: t.Sequence[str]) -> Flow[None]:
-        """Ends their maintenance page, and lets jobs run."""
-
-        def opening(host: str) -> list[Call]:
-            return commands(holds.opening(self.stores.catalog, host, self.engine.root_of(host), names))
-
-        failed: Causes = {}
-        yield from self.on_all_hosts(opening, failed)
-        for host, cause in failed.items():
-            advice = "Fix that, and run site.yml -e resume_apps=all."
-            self.engine.problem(f"The hold of {', '.join(names)} on {host} was not ended: {cause}. {advice}")
 
     def on_all_hosts(self, calls_of: t.Callable[[str], list[Call]], failed: Causes) -> Flow[None]:
         """Leaves out the hosts that have ``failed``, and adds to them. A lost host does not stop the run."""

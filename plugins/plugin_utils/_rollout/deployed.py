@@ -22,12 +22,8 @@ from .._apps.records import data_names_of
 from .._backup import sharing
 from .._base.playbook_options import names_in
 from .model import Plan, Values
+from .objections import HELD
 from .variables import Variables
-
-HELD = (
-    "is held, because a restore of its data has not ended. If that restore, rollback or recovery was interrupted, "
-    "run it again. To start it on the data as they are, run site.yml -e resume_apps=all."
-)
 
 
 class Deployed:
@@ -59,21 +55,11 @@ class Deployed:
 
     @functools.cached_property
     def held(self) -> list[str]:
-        """The applications that have to stay stopped."""
+        """The applications that have to stay stopped. Before the lock is taken, only validation has asked."""
+        if self.inputs.run.record.is_loaded:
+            return self.inputs.run.held(self.option("resume_apps"))
         marked = {name for report in self.reports.values() for name in report.get("held", ())}
         return [name for name in self.inputs.catalog if name in marked and not self.is_resumed(name)]
-
-    def to_resume(self) -> dict[str, list[str]]:
-        """By host, the marks and maintenance pages that have to go."""
-        found = {}
-        # The public routes of a service stay closed with the applications that use it.
-        used = {tier for name in self.held for tier in self.inputs.catalog[name]["uses"]}
-        waiting = {*self.held, *used.difference(data_names_of(self.inputs.catalog))}
-        for host, report in self.reports.items():
-            names = {*report.get("held", ()), *report.get("closed", ())}
-            if names := names - waiting:
-                found[host] = sorted(names)
-        return found
 
     def former(self) -> dict[str, left_data.Former]:
         """The new list of data without an owner, for each host that has another."""
@@ -140,10 +126,9 @@ class Deployed:
     def refusals(self, plan: Plan) -> list[str]:
         """Validation may not have run, and may not have known the volumes that an image declares."""
         changing = [name for name, planned in plan["tiers"].items() if planned["new"] or planned["roll"]]
-        found = [f"{name} {HELD}" for name in changing if name in self.held]
         run = self.inputs.run
         if run.back_to or run.apart:
-            return found
+            return []
         apps = self.applications.outlines
         empty = [name for name in changing if name not in apps and self.starts_empty(name)]
         # They cannot be staged. One that has got another name is among them, since its image has the old one.
@@ -151,7 +136,7 @@ class Deployed:
         if not empty and not unbuilt and not apps.keys() & changing:
             return found
         wanted = {name: self.applications.wanted(name, None) for name in apps}
-        found += [self.not_built(name, wanted) for name in unbuilt]
+        found = [self.not_built(name, wanted) for name in unbuilt]
         asked = {*self.option("leave_data"), *self.held, *filter(self.is_resumed, apps)}
         found += ownership.emptied(empty, self.running, wanted, asked)
         for name in wanted.keys() & changing:
@@ -175,7 +160,8 @@ class Deployed:
 
     def remarks(self, plan: Plan) -> list[str]:
         """Why an application stays as it is, or changes although `deploy_app` names another one."""
-        found = [f"{name} {HELD}" for name in self.held if name in plan["tiers"]]
+        remark = "waits for its data." if self.inputs.flag("__recovery_holds") else HELD
+        found = [f"{name} {remark}" for name in self.held if name in plan["tiers"]]
         only = self.inputs.variables.get("deploy_app", "")
         for name in self.applications.outlines if only else ():
             planned = plan["tiers"].get(name)

@@ -17,12 +17,27 @@ import json
 import typing as t
 
 from .._base import hosts_off
-from . import aftermath, calls, hooks, maintenance, members, release_tests, results, rollback, turns
+from .._base.playbook_options import names_in
+from . import (
+    aftermath,
+    calls,
+    hooks,
+    maintenance,
+    members,
+    objections,
+    points,
+    release_tests,
+    restarts,
+    results,
+    rollback,
+    turns,
+)
 from .answers import Answer, LockAnswer
 from .calls import Call
 from .flows import Flow, Planned, Progress, Together, on, on_host
 from .model import Entry, Plan, Task, Turn, Values, outside_turns
 from .parallel import Round
+from .reconciler import Reconciler
 from .release import Taker
 from .state import DONE, PROBE, UNCLEAR, Run
 from .steps import Step
@@ -55,7 +70,8 @@ class Platform(t.Protocol):
     def left_open(self, host: str) -> bool | None:
         """Whether a dead rollout has left temporary changes there. None if the host has to be asked."""
 
-    def plan(self) -> Plan: ...
+    def plan(self, *objections: str) -> Plan:
+        """The ``objections`` refuse it, beside those that it finds itself."""
 
     def relatives(self) -> Values:
         """The keys `relatives`, `orders` and `sharing` of the record."""
@@ -88,6 +104,10 @@ class Engine:
     def run(self) -> Run:
         return self.platform.run
 
+    @property
+    def reconciler(self) -> Reconciler:
+        return Reconciler(self.run, self.everybody or self.hosts, self.platform.context, self.warnings)
+
     # Whole runs
 
     def deploy(self) -> Flow[None]:
@@ -113,6 +133,8 @@ class Engine:
             probing = [self.start_probe()] if self.probes and has_work else []
             yield Together([self.read_and_plan(read), *probing])
             yield Together([self.roll(), self.recall_tests()])
+            if deploys:
+                yield from self.resume()
             yield from self.finish()
         yield from self.close()
 
@@ -147,6 +169,12 @@ class Engine:
             # What validation saw is old if a rollout has died since.
             flows.append(self.repair(host, lock.taken_over or self.platform.left_open(host)))
         yield Together(flows)
+        if self.run.succeeded():
+            yield from self.reconciler.load(lock.values.get("desired", {}))
+            self.run.record.deploys_all = deploys and self.tiers.keys() == self.run.catalog.keys()
+            # What validation saw of a host that has missed a run is old too.
+            unchanged = self.run.record.unchanged
+            unchanged.tiers = [tier for tier in unchanged.tiers if tier not in self.run.out_of_line()]
         return True
 
     def plan(self) -> Flow[None]:
@@ -156,7 +184,15 @@ class Engine:
     def roll(self) -> Flow[None]:
         """After a failure nothing more is begun, and what was changed is rolled back."""
         after_failure = map(self.turns_of, (turns.restaging, turns.restaged, turns.backward))
-        yield from self.proceed([self.require_probe, self.forward, *after_failure])
+        rebuilding = [self.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
+        before = [self.require_probe, self.announce, *rebuilding]
+        yield from self.proceed([*before, self.forward, *after_failure, self.turns_of(restarts.stops)])
+
+    def resume(self) -> Flow[None]:
+        """Ends the holds of the applications that a deployment has started."""
+        if not self.run.dry and self.run.succeeded():
+            asked = names_in(self.platform.context(self.keeper).variables.get("resume_apps"))
+            yield from self.reconciler.open_site(resumed=restarts.to_resume(self.run, asked))
 
     def maintain(self) -> Flow[None]:
         """In place of `roll`: takes one host at a time through its maintenance."""
@@ -164,11 +200,14 @@ class Engine:
 
     def finish(self) -> Flow[None]:
         """Records the releases that passed, which a rollback leads to."""
-        yield Together([self.record_as_good(host) for host in self.hosts])
+        if (yield from self.reconciler.commit()):
+            yield Together([self.record_as_good(host) for host in self.hosts])
 
-    def close(self, outlived: bool = False) -> Flow[None]:
-        """If something that the run has begun has ``outlived`` it, the lock stays."""
-        yield Together([self.clean_and_unlock(outlived), self.stop_probe()])
+    def close(self) -> Flow[None]:
+        """Checks the hosts, and releases the lock. That stays if a restore goes on without its connection."""
+        outlived = bool(self.run.record.result.get("goes_on"))
+        self.report_migrations()
+        yield Together([self.check_and_unlock(outlived), self.stop_probe()])
 
     # Opening
 
@@ -232,10 +271,11 @@ class Engine:
             return [Call("release", {"state": "reported", "tier": tier, "root": self.root_of(host)})]
 
         yield Together([self.read_members(host, list(self.tiers), reading) for host in self.hosts])
-        reported = members.collected(self.tiers, self.run.facts)
-        self.run.record.rollout["back_to"] = rollback.target(reported, to=to).get("set", "")
+        reported = members.without_hosts(members.collected(self.tiers, self.run.facts), self.run.off)
+        chosen, named = rollback.choose(reported, self.run.desired, to=to)
+        self.run.record.rollout.update(named)
         for host in self.hosts:
-            self.platform.note(host, rollback.rollback_facts(self.tiers, reported, host, to=to))
+            self.platform.note(host, rollback.member_facts(self.tiers, reported, self.run.desired, chosen, host))
 
     def read_members(
         self,
@@ -264,9 +304,15 @@ class Engine:
                     yield from self.perform(outside_turns(step, host))
 
         record = self.run.record
+        if not record.is_loaded:
+            yield from self.reconciler.load({}, dry=True)
         questions = turns.questions(self.tiers, self.platform.context(self.keeper).reported)
         yield Together([ask(host, asked) for host, asked in questions.items()])
         plan = record.rollout["plan"] = self.platform.plan()
+        context = self.platform.context(self.keeper)
+        resumed, overwrites = names_in(context.variables.get("resume_apps")), context.flag("deploy_overwrite")
+        if refused := objections.against(self.run, context.origin, resumed, overwrites):
+            plan = record.rollout["plan"] = self.platform.plan(*refused)
         if plan["changes"]:
             record.apply("", self.platform.relatives())
         record.watcher = turns.prober(self.run, self.hosts) if self.probes else ""
@@ -295,11 +341,27 @@ class Engine:
             yield Call("probe_program", {"do": "baseline"})
         return []
 
+    def announce(self) -> Flow[t.Sequence[Round]]:
+        """Writes the record of what should run, before the first change."""
+        run = self.run
+        if run.dry or "run" not in run.record.rollout:
+            return []
+        if not run.apart:
+            run.record.checked = [tier for tier in self.tiers if tier not in run.record.unchanged.alone]
+        if not run.stopped():
+            intention = aftermath.intention(run)
+            notes = {"intention": intention} if intention else {}
+            yield from self.reconciler.announce(points.attempting(run), **notes)
+        return []
+
+    def rebuilds(self, run: Run) -> list[Turn]:
+        """Only a deployment rebuilds what a host has missed, and only Ansible can run the hook."""
+        is_due = self.hands_over and not (run.stopped() or run.dry or run.apart or run.back_to)
+        return restarts.rebuilds(run, restarts.needed_by_plan(run)) if is_due else []
+
     def forward(self) -> Flow[t.Sequence[Round]]:
         """New certificates are no reason to bring users and indexes to what the inventory asks for."""
-        # The first step of each turn finds out whether the lock is lost.
-        if not self.run.stopped() and not self.run.dry and (intention := aftermath.intention(self.run)):
-            yield calls.lock(self.run, "renewed", intention=intention)
+        yield from ()
         return turns.forward(self.run, not self.run.apart, self.in_parallel, self.compares_all)
 
     def turns_of(self, find: t.Callable[[Run], t.Sequence[Turn]]) -> Stage:
@@ -382,7 +444,18 @@ class Engine:
             if answer.is_error:
                 self.problem(results.not_recorded(tier, host, answer.values))
 
-    def clean_and_unlock(self, outlived: bool) -> Flow[None]:
+    def report_migrations(self) -> None:
+        """A rollback of the release leaves what a migration has done to the data."""
+        for app in dict.fromkeys(self.run.record.migrated):
+            if not self.run.has_passed(app) and self.run.ends() - {DONE}:
+                changed = f"The migration of {app} may have changed the data."
+                command = self.reconciler.command(["rollback", app, "--with-data"])
+                returns = f" `{command}` returns them to before it." if app in self.run.record.pointed else ""
+                self.problem(changed + returns)
+
+    def check_and_unlock(self, outlived: bool) -> Flow[None]:
+        if not outlived:
+            yield from self.reconciler.conclude()
         records = aftermath.for_lock_host(self.run)
         yield Together([self.clean(host) for host in aftermath.hosts_to_clean(self.run, self.groups)])
         yield from self.unlock("left" if outlived else "released", **records)

@@ -42,9 +42,11 @@ class Inputs(Variables):
         has_fast_path = self.flag("platform_fast_path", True) and not self.variables.get("forget_data")
         if not checked or self.flag("rollout_renews"):
             return fingerprints.Unchanged()
+        out_of_line = self.run.out_of_line()
         for host in hosts_off.present(checked["hosts"]) if has_fast_path and not self.left_out else ():
             summary = checked["hosts"][host]
-            seen[host] = self.inspected(host).get("unchanged", {})
+            parts = self.inspected(host).get("unchanged", {})
+            seen[host] = {name: part for name, part in parts.items() if name not in out_of_line}
             kept = seen[host].get(SERVICES, {}).get("inputs", "") if lenient else ""
             wanted[host] = fingerprints.host_inputs(checked["inputs"], self.catalog, host, str(summary["pki"]), kept)
         restart, name = self.variables.get("platform_restart", ""), self.variables.get("deploy_app", "")
@@ -57,9 +59,17 @@ class Inputs(Variables):
     def deployed(self) -> Deployed:
         return Deployed(self)
 
+    @property
+    def inventory_directory(self) -> str:
+        return str(self.variables.get("platform_inventory_source") or self.variables.get("inventory_dir") or "")
+
+    @property
+    def origin(self) -> str:
+        return checkout.origin_of(self.inventory_directory)
+
     def admission(self) -> t.Callable[[Values], dict[str, t.Any]]:
         """checkout.admit for this run. It reads no more variables, so any thread can call it."""
-        inventory = str(self.variables.get("platform_inventory_source") or self.variables.get("inventory_dir") or "")
+        inventory = self.inventory_directory
         applications, overwrites = list(data_names_of(self.catalog)), self.flag("deploy_overwrite")
         job = {"awx_user_name": self.variables.get("awx_user_name")}
         update = str(self.raw.get("__update", {}).get("image", ""))
@@ -112,7 +122,7 @@ class Inputs(Variables):
         found = found or self.run.facts[host].get(f"{self.catalog[tier]['prefix']}_gate")
         return rollback.without_disk_finding(found) if found and self.run.back_to else found
 
-    def plan(self) -> Plan:
+    def plan(self, *objections: str) -> Plan:
         facts, gates, leaders, everything = self.run.facts, {}, {}, self.reported
         for tier, reported in everything.items():
             if observer := members.observer_of(reported):
@@ -128,7 +138,7 @@ class Inputs(Variables):
             return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused, failed)
 
         found = planned()
-        refused = list(self.deployed.refusals(found))
+        refused = [*objections, *self.deployed.refusals(found)]
         named = str(self.variables.get("rollout_only") or self.variables.get("deploy_app", ""))
         if named in run.catalog and not run.present(named):
             refused.append(f"{named} runs only on {', '.join(run.off)}, which is off. Bring the host back.")

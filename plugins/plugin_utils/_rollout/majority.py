@@ -10,6 +10,7 @@ import dataclasses
 import time
 import typing as t
 
+from ...module_utils._desired import stored
 from .._base.lock_hosts import majority
 from . import holder
 
@@ -17,7 +18,7 @@ Answer = dict[str, t.Any]
 # A holder stops after so many heartbeats without a majority. Others wait twice as long before they take over.
 MISSED = 5
 # These options store something, so every host has to get them.
-NOTES = ("checkout", "summary", "missed", "intention")
+NOTES = ("checkout", "summary", "desired", "intention")
 CUT_OFF = (
     "This run has not reached a majority of the lock hosts for {seconds:.0f} s. It stops now, because another run may "
     "take over. Run it again when the hosts answer."
@@ -144,4 +145,5 @@ def granted(answers: t.Sequence[Answer], keeper: str) -> Answer:
     newest = max(answers, key=lambda answer: answer.get("deployed_at", 0))
     took_over = next((answer for answer in answers if answer.get("taken_over")), answers[0])
     found = {**answers[0], "keeper": keeper, "deployed": newest.get("deployed", {})}
+    found["desired"] = stored.newest(*(answer.get("desired", {}) for answer in answers))
     return {**found, "taken_over": took_over.get("taken_over", {}), "msg": took_over.get("msg", "")}

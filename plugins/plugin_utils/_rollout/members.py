@@ -25,7 +25,7 @@ SILENT = "silent"
 # The state of a member that --limit excludes, or whose host is off. OFF is the reason of the latter.
 OUTSIDE, OFF = "outside", "its host is off"
 # The reason of one that a rollback leaves out.
-BEHIND = "it has missed a rollout, and stays stopped until the next deployment"
+BEHIND = "it cannot run that release, and is stopped until the next deployment"
 # Roles that a cluster gives up its writes for when their holder goes.
 LEADING = ("primary", "master", "leader")
 # What differs between two releases where only a certificate was renewed.

@@ -22,6 +22,8 @@ FORWARD, OLDER, BACK, REVERT = "forward", "older", "back", "revert"
 # The kinds of turns. They differ in what a failure means (outcome.py).
 CHORE, DRY_RUN, START, MEMBER = "chore", "rehearsal", "start", "member"
 CLUSTER, MIGRATION, MAINTENANCE = "cluster", "migration", "maintenance"
+# It brings members in line with the record of what should run, whatever has become of other turns.
+RESTART = "restart"
 
 
 class Update(t.TypedDict):
@@ -52,6 +54,7 @@ class Backend(t.TypedDict):
 
 class Backup(t.TypedDict):
     driver: str
+    data_name: str
 
 
 class Notice(t.TypedDict):
@@ -68,6 +71,7 @@ class Entry(t.TypedDict):
 
     name: str
     kind: str
+    part_of: str
     role: str
     prefix: str
     order: int

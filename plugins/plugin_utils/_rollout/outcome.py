@@ -82,7 +82,8 @@ def after_success(turn: Turn, host: str, earlier: t.Mapping[str, Values]) -> Dec
 def suspects(turn: Turn, host: str, failure: Failure) -> list[str]:
     """Hosts to check after a failure: a gate that fails because another member has died says nothing against the release."""
     # A release that did not start has a fault of its own.
-    clear = failure.unreachable or turn.goes_back or failure.switched.get("failed") or turn.kind == model.START
+    is_start = turn.kind in (model.START, model.RESTART)
+    clear = failure.unreachable or turn.goes_back or failure.switched.get("failed") or is_start
     return [] if clear else [peer for peer in turn.peers if peer != host]
 
 
@@ -103,6 +104,11 @@ def other_turn_failed(turn: Turn, host: str, failure: Failure) -> Decision:
         kept = [f"{tier} keeps its release, which is good. The next run goes on with the data."] if kind == model.MIGRATION else []
         outcome = LOST if failure.silent or failure.unreachable else UNCLEAR if failure.inconclusive or failure.lock_lost or kept else FAILED
         return Decision(outcome, [f"{turn.subject}: {failure.cause}", *missed(failure), *kept])
+    if kind == model.RESTART:
+        outcome = LOST if failure.lock_lost or failure.unreachable else UNCLEAR
+        is_start = failure.switched and outcome == UNCLEAR
+        what = "was not started" if failure.switched else "was not updated for the restored data"
+        return Decision(outcome, [f"{tier} on {host} {what}: {failure.cause}"], diagnoses(turn) if is_start else [])
     # An unclear migration counts as a failed one. Without the lock it has not begun.
     outcome = LOST if failure.lock_lost else UNCLEAR
     return Decision(outcome, [f"{tier} on {host}{', dry run' if kind == model.DRY_RUN else ''}: {failure.cause}"])

@@ -14,7 +14,11 @@ import shlex
 import typing as t
 
 from ...module_utils._base.points import Point
+from ...module_utils._release.model import CHANGED, NEW
+from .._apps.tier import ROLE
 from .._backup.sharing import in_words
+from . import intent
+from .adoption import images_of
 from .answers import ProgramAnswer
 from .migrations import is_expansion
 from .model import CHORE, Turn, Values
@@ -26,35 +30,68 @@ from .steps import Lock, RecoveryPoint
 LOCK = Lock(vital=True)
 
 
-def may_migrate(run: Run, app: str) -> bool:
-    """Any other image may migrate when it starts."""
-    planned = run.plan["tiers"][app]
-    has_command = bool({"migrate", "after_deploy"} & set(run.catalog[app]["hooks"]))
+def migrating_members(run: Run, tier: str) -> list[str]:
+    """Returns the members whose new release may need a migration. One that only catches up with the others does not."""
+    planned, app = run.plan["tiers"][tier], run.desired.apps.get(tier)
+    if run.catalog[tier]["role"] == ROLE and intent.is_catching_up(run, tier):
+        return []
+    found = []
     for host in [*planned["new"], *planned["roll"]]:
-        staged = run.staged(app, host)
-        if staged["release"] == staged["current"] or staged.get("only_scales"):
-            continue
-        new, old = (staged.get("release_images", {}).get(name) for name in (staged["release"], staged["current"]))
+        staged = run.staged(tier, host)
+        # A rollback with data that was killed has left the newer release current, on data that lack its migration.
+        known = [staged.get("current"), *([app.current.releases.get(host)] if app and app.current else [])]
+        is_other = staged["state"] in (NEW, CHANGED) and any(staged.get("release") != each for each in known)
+        if is_other and not staged.get("only_scales"):
+            found.append(host)
+    return found
+
+
+def may_migrate(run: Run, name: str) -> bool:
+    """Any other image may migrate when it starts."""
+    has_command = bool({"migrate", "after_deploy"} & set(run.catalog[name]["hooks"]))
+    app = run.desired.apps.get(name)
+    for host in migrating_members(run, name):
+        staged = run.staged(name, host)
+        new, old = (images_of(staged, release) for release in (staged["release"], staged["current"]))
+        old = app.current.images if app and app.current else old
         if has_command or not new or not old or new[0] != old[0]:
             return True
     return False
 
 
-def described(run: Run, app: str) -> Point:
-    """The controller's part of the point that this run makes for an application."""
-    group = run.record.sharing[app]
-    point = Point(name=run.record.rollout.get("run", ""), apps=group["apps"], data=group["data"], sets={}, coming={})
-    for name in group["apps"]:
-        members = [run.staged(name, host) for host in sorted(run.present(name))]
-        if sets := [each["proven"][0]["set"] for each in members if each.get("proven")]:
-            point["sets"][name], point["coming"][name] = max(sets), members[0].get("release", "")
+def sets_of(run: Run, apps: t.Iterable[str]) -> dict[str, str]:
+    """Returns the set that should run, by application. One in a cluster has its own list."""
+    found = {}
+    for name in apps:
+        if name in run.desired.apps:
+            found[name] = run.desired.apps[name].set
+        else:
+            proven = [run.staged(name, host).get("proven") for host in run.present(name)]
+            found[name] = max((each[0]["set"] for each in proven if each), default="")
+    return {name: one for name, one in found.items() if one}
+
+
+def before_rollout(run: Run, app: str) -> Point:
+    """Returns the controller's part of the point that this run makes for an application."""
+    group, name = run.record.sharing[app], run.record.rollout.get("run", "")
+    attempts = [run.desired.apps[each].attempt for each in group["apps"] if each in run.desired.apps]
+    point = Point(name=name, apps=group["apps"], data=group["data"], sets=sets_of(run, group["apps"]), coming={})
+    if attempts:
+        point["first"] = min(filter(None, [name, *attempts]))
+    for each in point["sets"]:
+        point["coming"][each] = next((run.staged(each, host).get("release", "") for host in run.present(each)), "")
     return point
 
 
-def with_points(run: Run, rounds: t.Iterable[Round]) -> list[Round]:
-    """Applications that share data get one point, before the first of them may migrate. A first release has none."""
+def attempting(run: Run) -> set[str]:
+    """Returns the applications that get a point. A first release has none."""
     due = {app for app in run.record.sharing if app in run.plan["tiers"] and not (run.dry or run.back_to or run.apart)}
-    due = {app for app in due if may_migrate(run, app) and described(run, app)["sets"]}
+    return {app for app in due if may_migrate(run, app) and sets_of(run, run.record.sharing[app]["apps"])}
+
+
+def with_points(run: Run, rounds: t.Iterable[Round]) -> list[Round]:
+    """Applications that share data get one point, before the first of them may migrate."""
+    due = attempting(run)
     found = []
     for together in rounds:
         kept = []
@@ -87,10 +124,15 @@ def answer_in(result: Values) -> Values:
         return {"problem": "the backup host needs a run of site.yml first" if is_old else last or "it gave no answer"}
 
 
-def note(app: str, result: Values | None) -> str:
-    """``result`` is None without a backup host. No failure stops the rollout."""
+def fault_of(result: Values | None) -> str:
+    """Returns why no point was made. ``result`` is None without a backup host."""
     point: Values = {"problem": "the inventory has no group backup"} if result is None else answer_in(result)
-    cause = point.get("problem") or "; ".join(point["problems"]) or ("" if point["data"] else "they have no backups")
-    if cause:
+    return point.get("problem") or "; ".join(point["problems"]) or ("" if point["data"] else "they have no backups")
+
+
+def note(app: str, result: Values | None) -> str:
+    """No failure stops the rollout."""
+    if cause := fault_of(result):
         return f"Warning: {app} has no recovery point, so a rollback cannot bring back its data: {cause.rstrip('.')}."
+    point = answer_in(result or {})
     return f"{app}: recovery point {point['name']} of {in_words(point['data'])}"

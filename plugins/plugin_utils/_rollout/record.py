@@ -16,13 +16,14 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, Host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.sharing import Group
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import Unchanged
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.place import Place
 
 # The fields that an event replaces.
-REPLACED = ("rollout", "prober", "probes_early", "locked", "relatives", "orders", "former", "to_resume", "narrowed")
+REPLACED = ("rollout", "prober", "probes_early", "locked", "relatives", "orders", "former", "narrowed")
 # The fields whose keys are pairs.
 PAIRED = ("begun", "outcomes", "gates", "logs", "kept")
 
@@ -59,12 +60,10 @@ class Record:
     # The groups of applications that are one release, and the `order` that each application states.
     relatives: list[list[str]] = dataclasses.field(default_factory=list)
     orders: dict[str, int] = dataclasses.field(default_factory=dict)
-    # By application, those that share its data. A rollback with data is limited to one such `scope`.
+    # By application, those that share its data.
     sharing: dict[str, Group] = dataclasses.field(default_factory=dict)
-    scope: list[str] = dataclasses.field(default_factory=list)
-    # By host, the list of data without an owner that it has to get, and the applications that are no longer held.
+    # By host, the list of data without an owner that it has to get.
     former: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    to_resume: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     narrowed: bool = False
     # The answer of checkout.admit.
     admitted: dict[str, t.Any] = dataclasses.field(default_factory=dict)
@@ -73,6 +72,24 @@ class Record:
     # By host, the facts that the engine has found. They come before those of Ansible.
     facts: dict[str, dict[str, t.Any]] = dataclasses.field(default_factory=dict)
     place: Place = dataclasses.field(default_factory=Place)
+    # The record of what should run, as this run knows it and as the lock hosts have it, and what the hosts last had.
+    is_loaded: bool = False
+    desired: Desired = dataclasses.field(default_factory=Desired)
+    written: Desired = dataclasses.field(default_factory=Desired)
+    observed: dict[str, Host] = dataclasses.field(default_factory=dict)
+    # By application, the name of the set that this run has announced.
+    announced: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The applications that have got a recovery point, and those whose migration it has begun.
+    pointed: list[str] = dataclasses.field(default_factory=list)
+    migrated: list[str] = dataclasses.field(default_factory=list)
+    # The applications that have to run at the end. None for a run that ends without a check of the hosts.
+    checked: list[str] | None = None
+    # Whether it is a deployment of all tiers, which removes what the inventory no longer has.
+    deploys_all: bool = False
+    # The commands that fix what the check has found, each as the words after `corrente`.
+    advice: list[list[str]] = dataclasses.field(default_factory=list)
+    # What a restore or a rollback with data returns to its playbook.
+    result: dict[str, t.Any] = dataclasses.field(default_factory=dict)
 
     def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
         for name in REPLACED:
@@ -97,16 +114,20 @@ class Record:
             self.outcomes[subject, host] = outcome
         for tier, answer in event.get("gates", {}).items():
             self.gates[tier, host] = answer
-        for name in ("problems", "notes", "times", "silent", "scope"):
+        for name in ("problems", "notes", "times", "silent", "pointed", "migrated"):
             getattr(self, name).extend(event.get(name, ()))
 
     def as_dict(self) -> dict[str, t.Any]:
         found = {**vars(self), "unchanged": vars(self.unchanged), "place": self.place.as_dict()}
+        found.update(desired=self.desired.as_dict(), written=self.written.as_dict())
+        found["observed"] = {host: dataclasses.asdict(seen) for host, seen in self.observed.items()}
         return {**found, **{name: list(getattr(self, name).items()) for name in PAIRED}}
 
     @classmethod
     def from_dict(cls, given: t.Mapping[str, t.Any]) -> Record:
         found = {**given, "unchanged": Unchanged(**given["unchanged"]), "place": Place.from_dict(given["place"])}
+        found.update(desired=Desired.of(given["desired"]), written=Desired.of(given["written"]))
+        found["observed"] = {host: Host.of(seen) for host, seen in given["observed"].items()}
         for name in PAIRED:
             found[name] = {tuple(pair): value for pair, value in given[name]}
         return cls(**found)

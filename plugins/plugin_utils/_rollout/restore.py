@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sequence of a restore, without any I/O.
-
-playbooks/restore.yml asks for `refusal`, takes the lock, drives `replace`, runs the hooks that this has named, drives
-`end`, and releases the lock unless the restore goes on.
+"""The sequence of a restore, without any I/O. data_work.py has what follows the exchange of the data.
 
 Private to this collection.
 """
@@ -14,7 +11,10 @@ import json
 import shlex
 import typing as t
 
+from ...module_utils._desired.model import REPLACING, RESTORE, Operation
 from .._backup import holds
+from .._backup.options import Options
+from . import operations
 from .answers import ProgramAnswer
 from .calls import Call
 from .data_work import DataWork, Stores, repeated_if_lost
@@ -22,24 +22,6 @@ from .flows import Flow
 from .model import Values
 
 NO_BACKUP_HOST = "Nothing was changed. The inventory has no group backup, so there is nothing to restore from."
-
-
-@dataclasses.dataclass
-class Outcome:
-    """What `replace` has done, and what has to follow."""
-
-    is_restored: bool = False
-    # The connection was lost, so the lock has to stay.
-    goes_on: bool = False
-    # The tiers whose hook `restored` has to run, in this order.
-    hooks: list[str] = dataclasses.field(default_factory=list)
-    # Those whose hold ends after the hooks.
-    resumed: list[str] = dataclasses.field(default_factory=list)
-    # What the backup program has printed.
-    stdout: str = ""
-    # For people: what is left to do, and the report, which a recovery shows itself at its end.
-    left_to_do: str = ""
-    report: str = ""
 
 
 def refusal(stores: Stores, platform: str) -> str:
@@ -55,27 +37,53 @@ def refusal(stores: Stores, platform: str) -> str:
     )
 
 
+def command_of(options: Options) -> list[str]:
+    """Returns the words after `corrente` for this restore."""
+    if options.recovers:
+        return ["recover"]
+    flags = {"--no-safety-copy": not options.safety_copy, "--accept-damage": options.accept_damage}
+    flags["--online"] = options.online
+    only = ["--only", options.only] if options.only else []
+    return ["restore", *options.tiers, "--to", options.to, *only, *(flag for flag in flags if flags[flag])]
+
+
+@dataclasses.dataclass(kw_only=True)
 class Restore(DataWork):
-    def replace(self, home: str) -> Flow[Outcome]:
-        """``home`` is the directory of the backup program's records."""
-        outcome, held = Outcome(), self.users()
+    """``home`` is the directory of the backup program's records.
+
+    The run's `result` has `rc` and `stdout` as a command has them, the `report` that the playbook has to show, and
+    whether the restore `goes_on` without a connection.
+    """
+
+    home: str
+
+    def replace(self) -> Flow[None]:
+        options, result = self.stores.options, self.run.record.result
+        result.update(rc=1, stdout="", report="", goes_on=False)
+        if not self.backup_host:
+            self.engine.problem(NO_BACKUP_HOST)
+            return
+        command, now = command_of(options), self.run.record.rollout["started"]
+        earlier = operations.almost_done(self.run.desired, lambda each: each.command == command, now)
+        if earlier and not options.recovers and not self.in_check_mode:
+            result["rc"] = 0
+            yield from self.take_up(earlier)
+            return
+        held = self.users()
         if problem := (yield from self.check(held)):
             self.engine.problem(problem)
-            return outcome
-        if (yield from self.stop_users(held)):
-            outcome = yield from self.put_into_place()
-        waiting = yield from self.find_waiting(held, outcome, home)
-        outcome.resumed = [name for name in held if name not in waiting]
-        outcome.hooks = self.hooks_after(outcome, waiting)
-        outcome.left_to_do = self.left_to_do(outcome, waiting)
-        return outcome
+        elif not self.in_check_mode:
+            new = self.operation(RESTORE, command, options.tiers, held, options.only)
+            # A recovery starts the applications itself.
+            new.restarts = [] if options.recovers else new.restarts
+            is_repeated = any(each.phase == REPLACING for each in self.overlapping(new))
+            if begun := (yield from self.begin(new)):
+                yield from self.put_into_place(begun.first)
+                yield from self.note_ending(is_repeated)
 
-    def end(self, outcome: Outcome | None) -> Flow[None]:
-        """After the hooks. There is no ``outcome`` if the playbook had no backup host to begin with."""
-        if outcome is None:
-            self.engine.problem(self.not_begun() if self.backup_host else NO_BACKUP_HOST)
-        else:
-            yield from self.end_hold(outcome.resumed)
+    def overlapping(self, new: Operation) -> list[Operation]:
+        earlier = [each for each in self.run.desired.operations if set(each.stores) & set(new.stores)]
+        return [each for each in earlier if operations.overlaps(each, new.apps, new.stores)]
 
     def users(self) -> list[str]:
         """What has to be held."""
@@ -104,46 +112,56 @@ class Restore(DataWork):
             return f"Nothing was stopped or restored. {answer.cause}"
         return ""
 
-    def stop_users(self, held: t.Sequence[str]) -> Flow[bool]:
-        """Returns whether all have stopped."""
-        failed = (yield from self.hold(held)) if held else {}
-        for host, cause in failed.items():
-            problem = f"Nothing was restored, because applications on {host} could not be stopped: {cause}."
-            self.engine.problem(f"{problem} Fix that, or let them run with -e restore_online=true.")
-        return not failed
-
-    def put_into_place(self) -> Flow[Outcome]:
-        options = self.stores.options
+    def put_into_place(self, attempt: str) -> Flow[None]:
+        """All runs of one ``attempt`` restore the same backup, and have the undo of the first."""
+        options, result = self.stores.options, self.run.record.result
         words = ["platform-backup", "restore", *options.tiers, "--into-place", *options.arguments]
         if options.recovers:
             words.append("--recovery")
-        command = f"PLATFORM_BACKUP_OUTPUT={'json' if options.json else 'text'} {shlex.join(words)}"
+        output = f"PLATFORM_BACKUP_OUTPUT={'json' if options.json else 'text'}"
+        command = f"{output} PLATFORM_BACKUP_ATTEMPT={shlex.quote(attempt)} {shlex.join(words)}"
         answer = ProgramAnswer((yield self.with_logins(command, options.tiers)))
         if answer.lost:
+            result["goes_on"] = True
+            repair = self.reconciler.command(["playbook", "repair", "-e", f"repair_lock={self.name}"])
             self.engine.problem(
                 f"The connection to {self.backup_host} was lost during the restore, which may go on there: as long as "
                 "it does, `pgrep -fa into-place` on that host shows it. The platform stays locked for four hours. Once "
-                "the restore has ended, release the lock by ansible-playbook playbooks/repair.yml "
-                f"-e repair_lock={self.run.record.rollout['run']}, and restore again, as nobody knows how it went."
+                f"the restore has ended, release the lock by `{repair}`, or playbooks/repair.yml "
+                f"-e repair_lock={self.name}. Then run `{self.reconciler.command(command_of(options))}`."
             )
-            return Outcome(goes_on=True)
-        printed = answer.output.rstrip("\r\n")
+            return
+        result.update(rc=int(answer.failed), stdout=answer.output.rstrip("\r\n"))
         if answer.failed:
             self.engine.problem(answer.cause)
-            return Outcome(stdout=printed)
-        return Outcome(is_restored=True, stdout=printed, report="" if options.recovers else printed)
+        elif options.json and not options.recovers:
+            result["report"] = result["stdout"]
 
-    def find_waiting(self, held: t.Sequence[str], outcome: Outcome, home: str) -> Flow[list[str]]:
-        """Those that stay held, because their data may not be whole."""
-        if not held or outcome.goes_on:
-            return list(held)
+    def note_ending(self, is_repeated: bool) -> Flow[None]:
+        """Lets the applications start whose data are whole. After an earlier attempt, a failure leaves none so."""
+        options, result = self.stores.options, self.run.record.result
+        is_restored = result["rc"] == 0
+        if result["goes_on"] or (is_repeated and not is_restored):
+            return
         # The first has each store that may be half replaced, and the second null for each that is still empty.
-        restoring = yield from self.read_record(f"{home}/restoring.json")
-        recovery = yield from self.read_record(f"{home}/recovery.json")
-        if (restoring is None or recovery is None) and not outcome.is_restored:
-            return list(held)
-        users = self.stores.users(holds.not_whole(restoring or {}, recovery or {}), "")
-        return [name for name in held if name in users]
+        restoring = yield from self.read_record(f"{self.home}/restoring.json")
+        recovery = yield from self.read_record(f"{self.home}/recovery.json")
+        if (restoring is None or recovery is None) and not is_restored:
+            return
+        draft, own = self.replacing()
+        broken = [store for store in restoring or {} if store in own.stores]
+        if broken and not options.recovers:
+            operations.keep_holding(draft, own, self.stores.users(broken, ""), stores=broken, restarts=[])
+        # A recovery or another restore has to bring these back, and has its own hold.
+        waiting = self.stores.users(holds.not_whole(restoring or {}, recovery or {}), "")
+        own.apps, own.pages = ([name for name in names if name not in waiting] for names in (own.apps, own.pages))
+        own.replaced = is_restored
+        if is_restored and not options.recovers and not options.json:
+            own.report += [*result["stdout"].splitlines(), *self.stores.plan(options.tiers, options.only)["notes"]]
+        for name in own.apps if is_restored else ():
+            own.sets.pop(name, None)
+        operations.go_on(draft, own, self.run.catalog, has_changed=is_restored)
+        yield from self.reconciler.write(draft)
 
     def read_record(self, path: str) -> Flow[Values | None]:
         """Empty if there is no such file, and None if it cannot be read."""
@@ -156,23 +174,3 @@ class Restore(DataWork):
             return None if answer.failed else dict(json.JSONDecoder().raw_decode(brace + rest)[0])
         except ValueError:
             return None
-
-    def hooks_after(self, outcome: Outcome, waiting: t.Sequence[str]) -> list[str]:
-        """A graph that follows from the data is rebuilt, and then the applications start."""
-        options, started = self.stores.options, self.restarted(outcome.resumed)
-        if not outcome.is_restored:
-            return started
-        # A recovery starts the applications itself.
-        later = self.applications if options.recovers else waiting
-        following = self.stores.plan(options.tiers, options.only)["after"]
-        return [name for name in following if name not in later and name not in started] + started
-
-    def left_to_do(self, outcome: Outcome, waiting: t.Sequence[str]) -> str:
-        options = self.stores.options
-        notes = list(self.stores.plan(options.tiers, options.only)["notes"]) if outcome.is_restored else []
-        if waiting:
-            notes.append(
-                f"{', '.join(waiting)} stay held, because their data may not be whole. Run the restore or the "
-                "recovery again. To start them on the data as they are, run site.yml -e resume_apps=all."
-            )
-        return " ".join(notes)

@@ -83,7 +83,7 @@ def make_point(app: str, calls: t.Sequence[Call]) -> t.Generator[Call, Values, V
         if held.get("failed") or held.get("refused"):
             return unconfirmed(calls[1], held)
         made = yield calls[2]
-    return {"notes": [points.note(app, made)]}
+    return {"notes": [points.note(app, made)], "has_point": not points.fault_of(made)}
 
 
 def unconfirmed(call: Call, answer: Values) -> Values:
@@ -106,6 +106,10 @@ def events(task: Task, result: Values, record: Record, now: float) -> dict[str, 
             begun = record.begun.get((turn.subject, task.host), now)
             found.update(ends=turn.subject, problems=step.problems, times=outcome.timed(turn, begun, now))
             found["outcomes"] = {turn.subject: step.outcome} if step.outcome else {}
+        case steps.RecoveryPoint() if result.get("has_point"):
+            found["pointed"] = record.sharing[step.tier]["apps"]
+        case steps.Migrate() if step.migrate != "plan":
+            found["migrated"] = [step.tier]
         case steps.Report():
             found["problems"] = step.problems
         case steps.Gate() if "verdict" in result or "msg" in result:

@@ -1,143 +1,147 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where playbooks/rollback.yml leads: the release set, and what it asks of each member.
+"""Where a rollback leads: the release set of each tier, and what that asks of each member. Pure.
 
 Private to this collection.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
-    CAUGHT_UP,
-    CHANGED,
-    CURRENT,
-    NEW,
-    RELOAD,
-    image_name,
-    same_containers,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import BEHIND, OUTSIDE, Reported
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
+from ...module_utils._desired.model import App, Desired, ReleaseSet
+from ...module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD, image_name, same_containers
+from .adoption import adopted, kept_by
+from .members import BEHIND, OUTSIDE, Reported
+from .model import Values
+
+Histories = t.Mapping[str, App]
 
 
-def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> dict[str, t.Any]:
-    """The newest release set that is not what runs, see the filter rollback_set.
+@dataclasses.dataclass
+class Target:
+    """``sets`` has the set of each tier that returns. ``name`` is the newest of them, or empty without any."""
 
-    A rollout of one tier writes a set for its members only. The others ran what they had proven before, so the set is what all had by then.
-    Where a rollback has taken some members back and then ended, the way is the same for the others: no member goes forward again.
-    """
-    members = [
-        (tier, host, member) for tier in (reported if tiers is None else tiers) for host, member in (reported.get(tier) or {}).items() if member is not None
-    ]
-    interrupted = False
-    for name in sorted({str(known_good["set"]) for _tier, _host, member in members for known_good in member.get("proven") or ()}, reverse=True):
-        wanted: dict[str, dict[str, str]] = {}
-        forward = False
-        for tier, host, member in members:
-            releases = {str(known_good["set"]): str(known_good["release"]) for known_good in member.get("proven") or ()}
-            then = max((each for each in releases if each <= name), default=None)
-            if has_missed(members, tier, member, name):
-                continue
-            if then is not None and releases[then] != member.get("current"):
-                wanted.setdefault(tier, {})[host] = releases[then]
-                forward |= "" < max((each for each in releases if releases[each] == member.get("current")), default="") < then
-        if is_recorded_in_part(members, name) or is_withdrawn(members, name):
-            continue
-        # All may be back already, with nobody to have checked it.
-        if not forward and (wanted or interrupted):
-            return {"set": name, "tiers": wanted}
-        interrupted |= forward
-    return {}
+    name: str = ""
+    sets: dict[str, ReleaseSet] = dataclasses.field(default_factory=dict)
 
 
-def has_missed(members: t.Sequence[tuple[str, str, Values]], tier: str, member: Values, name: str) -> bool:
-    """Whether its host was off during the run that made this set, and has caught up later.
-
-    A member that the run left unchanged does not have the set either, but its older one stands for it.
-    """
-    is_recorded = any(each["set"] == name for other, _host, told in members if other == tier for each in kept_by(told))
-    return is_recorded and any(each.get(CAUGHT_UP, name) < name < each["set"] for each in kept_by(member))
+def answering(members: t.Mapping[str, Values | None]) -> dict[str, Values]:
+    return {host: told for host, told in members.items() if told and told.get("state") != OUTSIDE}
 
 
-def is_withdrawn(members: t.Sequence[tuple[str, str, Values]], name: str) -> bool:
-    """Whether a rollback has left this set. A host that was off then still takes it for a good one."""
-    undone: set[str] = set()
-    for _tier, _host, member in members:
-        undone |= {each["set"] for each in kept_by(member)} - {each["set"] for each in member.get("proven") or ()}
-    return name in undone
+def histories(reported: Reported, desired: Desired) -> dict[str, App]:
+    """Returns each tier's entry of the record, or one from its members if the record does not store the tier."""
+    found = {}
+    for tier, members in reported.items():
+        found[tier] = desired.apps.get(tier) or adopted(answering(members), is_app=False)
+    return found
 
 
-def is_recorded_in_part(members: t.Sequence[tuple[str, str, Values]], name: str) -> bool:
-    """Whether a run has ended, or lost a host, while it recorded this set. A return to it would leave two releases.
-
-    Members that start beside the old release all change in one run, so none of them lacks a set for another reason.
-    """
-    recorded, behind = set(), set()
-    for tier, _host, member in members:
-        known_good = {each["set"]: each["release"] for each in member.get("proven") or ()}
-        if name in known_good:
-            recorded.add(tier)
-        elif member.get("starts_first") and known_good and max(known_good) < name:
-            behind |= {tier} if member.get("current") not in known_good.values() else set()
-    return bool(recorded & behind)
+def is_unfinished(app: App, members: t.Mapping[str, Values]) -> bool:
+    """Whether a rollout that has not ended has left a member on another release. Mid-switch, it has no current one."""
+    good = app.current.releases if app.current else {}
+    for host, told in members.items():
+        announced = [each.releases[host] for each in app.coming if host in each.releases]
+        is_other = bool(announced) and told.get("current") in ("", *announced) and told["current"] != good.get(host)
+        # A new member has nothing to return to, and counts only if it has an application's unproven release.
+        if is_other and (host in good or (app.changed and app.coming[0].name != app.set)):
+            return True
+    return False
 
 
-def has_unproven(reported: Reported) -> bool:
-    """Whether a member that has a last known good release runs one that never passed a final gate."""
-    members = [member for tier in reported.values() for member in tier.values() if member and member.get("current") and member.get("proven")]
-    return any(member["current"] not in [each["release"] for each in member["proven"]] for member in members)
+def sets_as_of(apps: Histories, name: str) -> dict[str, ReleaseSet]:
+    """A run of one tier makes a set for that tier only. The others ran what they had before."""
+    return {tier: one for tier, app in apps.items() if (one := app.as_of(name))}
 
 
-def kept_by(told: Values) -> t.Sequence[Values]:
-    """The sets that a member can be given, the newest first. That includes those which a rollback has left."""
-    return told.get("kept", told.get("proven")) or ()
+def previous(apps: Histories, reported: Reported) -> Target:
+    """Returns the target of an unfinished rollback, or else the newest sets that differ from what runs."""
+    if returning := [app.returning_to for app in apps.values() if app.returning_to]:
+        name = max(returning)
+        sets = {tier: app.as_of(app.returning_to or min(name, app.set)) for tier, app in apps.items()}
+        return Target(name, {tier: one for tier, one in sets.items() if one})
+    newest = max((app.set for app in apps.values()), default="")
+    if any(app.current and is_unfinished(app, answering(reported[tier])) for tier, app in apps.items()):
+        return Target(newest, {tier: app.current for tier, app in apps.items() if app.current})
+    names = {each.name for app in apps.values() for each in app.sets if not each.withdrawn and each.name < newest}
+    for name in sorted(names, reverse=True):
+        sets = {tier: one for tier, app in apps.items() if (one := good_as_of(app, name))}
+        if any(differs(one, apps[tier].current) for tier, one in sets.items()):
+            return Target(name, sets)
+    return Target()
 
 
-def kept_sets(reported: Reported) -> dict[str, set[str]]:
-    """Each with the tags of its images, the newest first."""
+def good_as_of(app: App, name: str) -> ReleaseSet | None:
+    return next((each for each in app.sets if each.name <= min(name, app.set) and not each.withdrawn), None)
+
+
+def differs(one: ReleaseSet, other: ReleaseSet | None) -> bool:
+    shared = one.releases.keys() & other.releases.keys() if other else set()
+    return not shared or any(one.releases[host] != t.cast(ReleaseSet, other).releases[host] for host in shared)
+
+
+def stored_on(one: ReleaseSet, members: t.Mapping[str, Values]) -> dict[str, str]:
+    """Returns by host the releases of a set that are still there."""
+    found = {}
+    for host, release in one.releases.items():
+        if host in members and release in members[host].get("release_images", [release]):
+            found[host] = release
+    return found
+
+
+def kept_sets(apps: Histories, reported: Reported) -> dict[str, set[str]]:
+    """Returns the sets that a member can be given, each with the tags of its images, the newest first."""
     found: dict[str, set[str]] = {}
-    for told in (told for members in reported.values() for told in members.values() if told):
-        for each in kept_by(told):
-            images = told.get("release_images", {}).get(each["release"], [])[:1]
-            tags = [image_name(image).split()[0].partition(":")[2] for image in images]
-            found.setdefault(each["set"], set()).update(tags)
+    for tier, app in apps.items():
+        for each in app.sets:
+            if stored_on(each, answering(reported[tier])):
+                tags = [image_name(image).split()[0].partition(":")[2] for image in each.images[:1]]
+                found.setdefault(each.name, set()).update(tags)
     return dict(sorted(found.items(), reverse=True))
 
 
-def named_set(reported: Reported, to: str) -> dict[str, t.Any]:
+def named(apps: Histories, reported: Reported, to: str) -> Target:
     """``to`` is a set, the end of its name, or a tag, which stands for the newest set that has it."""
-    sets = kept_sets(reported)
+    sets = kept_sets(apps, reported)
     names = [name for name in sets if to in (name, name.rpartition("-")[2])]
     names += [name for name in sets if to in sets[name]]
-    members = [(tier, host, told) for tier, hosts in reported.items() for host, told in hosts.items() if told]
-    if not names or is_recorded_in_part(members, names[0]):
-        return {}
-    wanted: dict[str, dict[str, str]] = {}
-    for tier, host, told in members:
-        release = next((each["release"] for each in kept_by(told) if each["set"] <= names[0]), None)
-        if release not in (None, told.get("current")) and not has_missed(members, tier, told, names[0]):
-            wanted.setdefault(tier, {})[host] = str(release)
-    return {"set": names[0], "tiers": wanted}
+    # A member that has caught up under an earlier version lists a set of its own.
+    for members in reported.values():
+        own = [str(each["set"]) for told in answering(members).values() for each in kept_by(told)]
+        names += [name for name in own if to in (name, name.rpartition("-")[2])]
+    return Target(names[0], sets_as_of(apps, names[0])) if names else Target()
 
 
-def target(reported: Reported, failed_only: bool = False, to: str = "") -> dict[str, t.Any]:
-    """With ``failed_only`` there is no set where a rollout changed nothing or rolled itself back: the next one would be older than the last known good."""
-    if failed_only and not has_unproven(reported):
-        return {}
-    # What a member that has missed a rollout has says nothing about what the platform runs.
-    serving = {}
-    for tier, hosts in reported.items():
-        serving[tier] = {host: told for host, told in hosts.items() if not (told or {}).get("behind")}
-    chosen = named_set(serving, to) if to else rollback_set(serving)
-    for tier, wanted in chosen.get("tiers", {}).items():
-        for host in reported[tier].keys() - serving[tier].keys():
-            for each in kept_by(reported[tier][host] or {}):
-                if each["set"] == chosen["set"]:
-                    wanted[host] = each["release"]
-    return chosen
+def has_unproven(apps: Histories, reported: Reported) -> bool:
+    """Whether a member that has a last known good release runs one that never passed a final gate."""
+    for tier, app in apps.items():
+        for host, told in answering(reported[tier]).items():
+            good = [each.releases[host] for each in app.sets if host in each.releases and not each.withdrawn]
+            if good and told.get("current") and told["current"] not in good and not told.get("behind"):
+                return True
+    return False
+
+
+def target(reported: Reported, desired: Desired, failed_only: bool = False, to: str = "") -> Target:
+    """With ``failed_only`` there is none where a rollout has changed nothing, or has rolled itself back."""
+    apps = histories(reported, desired)
+    if failed_only and not has_unproven(apps, reported):
+        return Target()
+    return named(apps, reported, to) if to else previous(apps, reported)
+
+
+def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> dict[str, t.Any]:
+    """See the filter rollback_set. It has only what the members report."""
+    reported = {tier: reported.get(tier) or {} for tier in (reported if tiers is None else tiers)}
+    chosen, wanted = target(reported, Desired()), {}
+    for tier, one in chosen.sets.items():
+        members = answering(reported[tier])
+        if own := {host: name for host, name in one.releases.items() if name != members[host].get("current")}:
+            wanted[tier] = own
+    return {"set": chosen.name, "tiers": wanted} if chosen.name else {}
 
 
 def without_disk_finding(gate: Values) -> Values:
@@ -157,54 +161,75 @@ def image_changes(told: Values, release: str) -> list[str]:
 
 
 def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict[str, t.Any]:
-    """A member's report as if `release` of the set `name` had been staged. Without a release it keeps what it runs."""
-    if not release and told.get("behind"):
-        return {**told, "state": OUTSIDE, "reasons": [BEHIND]}
-    if not release:
+    """Returns a member's report as if ``release`` of the set ``name`` had been staged. Without one it stays."""
+    is_there = release == told.get("current") and told["state"] != NEW and not told.get("behind")
+    if not release or is_there:
         return {**told, "state": CURRENT, "release": told.get("current", "")}
-    # Only a gate that knows which older servers can open the data is asked about the version. Another one would refuse each older version.
+    # Only a gate that knows which older servers can open the data is asked about the version.
     known_good = kept_by(told) if entry["update"]["downgrade"] == "compatible" else ()
     version = next((each.get("version", "") for each in known_good if each["release"] == release), "")
     reasons = [f"back to release set {name}", *image_changes(told, release)]
+    found = {**told, "release": release, "version": version, "reasons": reasons}
     if told["state"] == CURRENT and release != told["current"] and same_containers(release, told["current"]):
-        return {**told, "state": RELOAD, "release": release, "version": version, "reasons": [*reasons, "reload, no restart"]}
-    told = {**told, "slot_to_drain": told.get("slots_to_drain", {}).get(release, "")}
+        return {**found, "state": RELOAD, "reasons": [*reasons, "reload, no restart"]}
+    found["slot_to_drain"] = told.get("slots_to_drain", {}).get(release, "")
     # Where nothing runs, there is no gate to ask before the member starts.
-    return {**told, "state": NEW if told["state"] == NEW else CHANGED, "release": release, "version": version, "reasons": reasons}
+    return {**found, "state": NEW if told["state"] == NEW else CHANGED}
 
 
-def rollback_facts(
+def refusal(reported: Reported, desired: Desired, chosen: Target, failed_only: bool, to: str) -> str:
+    """Returns why nothing can be rolled back."""
+    if not chosen.name and failed_only:
+        return "Nothing was rolled back: no member was left on a release that has not passed its final gate."
+    if not chosen.name and to:
+        kept = ", ".join(kept_sets(histories(reported, desired), reported)) or "none"
+        return f"rollback_to (--to) is {to!r}. Accepted is a release that is kept: {kept}."
+    if not chosen.name:
+        return f"No release set of {', '.join(reported)} that passed its final gate differs from what runs."
+    for tier, one in chosen.sets.items():
+        members = answering(reported[tier])
+        if tier in desired.apps and members and not stored_on(one, members):
+            lack = f"{tier} has the release set {one.name} on none of {', '.join(members)}"
+            return f"{lack}. Put that version into the inventory, and deploy it."
+    return ""
+
+
+def choose(reported: Reported, desired: Desired, failed_only: bool = False, to: str = "") -> tuple[Target, Values]:
+    """Returns the target, and the keys that the variable `rollout` gets. The plan is refused with its `refusal`."""
+    chosen = target(reported, desired, failed_only, to)
+    if cause := refusal(reported, desired, chosen, failed_only, to):
+        chosen = Target()
+    sets = {tier: one.name for tier, one in chosen.sets.items()}
+    return chosen, {"back_to": chosen.name, "back_sets": sets, "refusal": cause}
+
+
+def member_facts(
     catalog: t.Mapping[str, Values],
     reported: Reported,
+    desired: Desired,
+    chosen: Target,
     host: str,
-    failed_only: bool = False,
-    to: str = "",
 ) -> dict[str, t.Any]:
-    """The facts that make a rollout of `host` a rollback.
+    """Returns the facts that make a rollout of ``host`` a rollback.
 
-    ``rollout_younger`` has its members that were added or recreated after the set, or have missed it.
+    An application's member that lacks the release is stopped. A service's keeps its own, and is in `rollout_younger`.
     """
-    chosen = target(reported, failed_only, to)
-    name = chosen.get("set", "")
-    mine = {tier: told for tier, members in reported.items() if (told := members.get(host))}
-    everyone = [(tier, other, told) for tier, members in reported.items() for other, told in members.items() if told]
-    younger = []
-    for tier, told in mine.items():
-        lacks = all(each["set"] > name for each in told.get("proven") or ()) or has_missed(everyone, tier, told, name)
-        if tier in chosen.get("tiers", {}) and told.get("current") and lacks and not told.get("behind"):
+    found: dict[str, t.Any] = {}
+    younger, problems = [], []
+    for tier, members in reported.items():
+        entry, told, one = catalog[tier], answering(members).get(host), chosen.sets.get(tier)
+        if told is None:
+            continue
+        release = stored_on(one, {host: told}).get(host, "") if one else ""
+        # A stopped member of a service stays stopped.
+        stays = tier not in desired.apps and release == told.get("current")
+        fact = wanted_release(entry, told, "" if stays else release, chosen.name)
+        is_waiting = host in desired.stale.get(entry["part_of"], ())
+        if tier in desired.apps and ((one and not release) or is_waiting or (told.get("behind") and not one)):
+            fact = {**told, "state": OUTSIDE, "reasons": [BEHIND]}
+        elif one and not release and told.get("current") and one.name != histories(reported, desired)[tier].set:
             younger.append(tier)
-    releases = {
-        f"{catalog[tier]['prefix']}_release": wanted_release(catalog[tier], told, chosen.get("tiers", {}).get(tier, {}).get(host, ""), name)
-        for tier, told in mine.items()
-    }
-    problems = [
-        f"{tier} on {host} keeps its release: it has none of set {name} or before. Only site.yml can bring it to what the others run." for tier in younger
-    ]
-    if not chosen and failed_only:
-        problems = ["Nothing was rolled back: no member was left on a release that has not passed its final gate."]
-    elif not chosen and to:
-        kept = ", ".join(kept_sets(reported)) or "none"
-        problems = [f"Nothing was changed. rollback_to (--to) is {to!r}. Accepted is a release that is kept: {kept}."]
-    elif not chosen:
-        problems = [f"No release set of {', '.join(catalog)} that passed its final gate differs from what runs."]
-    return {**releases, "rollout_younger": younger, "rollout_problems": problems}
+            lack = f"it has none of set {chosen.name} or before. Only site.yml can bring it to what the others run"
+            problems.append(f"{tier} on {host} keeps its release: {lack}.")
+        found[f"{entry['prefix']}_release"] = fact
+    return {**found, "rollout_younger": younger, "rollout_problems": problems}

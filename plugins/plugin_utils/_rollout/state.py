@@ -11,6 +11,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Groups, managed_hosts, rolled
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import is_new
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import OUTSIDE, SILENT
@@ -20,11 +22,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.rec
 # How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
 # member could not go yet. The last two say nothing against the release, so they stop the rollout and roll nothing back.
 DONE, BACK, FAILED, LOST, UNCLEAR = "done", "back", "failed", "lost", "unclear"
-# Outcomes are kept by subject: a tier for its member on the host, a tier with this ending for its cluster, or one of the two names below.
+# Outcomes are kept by subject: a tier for its member on the host, a tier with this ending for its cluster, or one of the names below.
 WHOLE = " as a whole"
-HOST, PROBE = "the host", "the probe"
+HOST, PROBE, RECORD = "the host", "the probe", "the record"
 # Ends the subject of the migration that comes before a tier's members.
 EXPANSION = ", before its members"
+# End the subjects of the turns in restarts.py.
+REBUILT, FILLED, RESTARTED, STOPPED = ", rebuild", ", refill", ", restart", ", stop"
 
 
 def tier_of(subject: str) -> str:
@@ -70,6 +74,15 @@ class Run:
         return str(self.record.rollout.get("back_to", ""))
 
     @property
+    def back_sets(self) -> t.Mapping[str, str]:
+        """By tier, the set that the rollback leads to."""
+        return t.cast(t.Mapping[str, str], self.record.rollout.get("back_sets", {}))
+
+    @property
+    def desired(self) -> Desired:
+        return self.record.desired
+
+    @property
     def outcomes(self) -> dict[tuple[str, str], str]:
         """By subject and host. A turn that was begun and never ended has lost its host."""
         return {**self.record.outcomes, **dict.fromkeys(self.abandoned, LOST)}
@@ -102,7 +115,7 @@ class Run:
         return [host for host in self.catalog[tier]["hosts"] if host not in self.off]
 
     def left_behind(self, tier: str) -> list[str]:
-        """The members that stay stopped during a rollback, because they have missed its release."""
+        """The members that stay stopped during a rollback, because they lack its release."""
         members = {host: self.staged(tier, host) for host in self.present(tier)} if self.back_to else {}
         return [host for host, told in members.items() if told.get("state") == OUTSIDE]
 
@@ -116,7 +129,7 @@ class Run:
     def ends(self, tier: str = "") -> set[str]:
         """The outcomes that count for a tier, or all of them."""
         alone = tier and (self.apart or tier in self.restaged)
-        own = (tier, tier + WHOLE, tier + EXPANSION, PROBE)
+        own = (tier, tier + WHOLE, tier + EXPANSION, PROBE, RECORD)
         return {outcome for (subject, _host), outcome in self.outcomes.items() if not alone or subject in own}
 
     @property
@@ -204,6 +217,31 @@ class Run:
         kept = [tier for tier in self.plan["tiers"] if not self.rolls_back(tier if tier in self.restaged else "")]
         kept = [tier for tier in kept if not self.lacks_migration(tier)]
         return [tier for tier in kept if tier in good and host in self.answering(tier) and tier not in younger]
+
+    def has_passed(self, tier: str) -> bool:
+        """Whether a tier's members have passed their final gate, or have needed no turn."""
+        if any(tier_of(subject) == tier for subject, _host in self.outcomes):
+            return any(tier in self.passed(host) for host in self.answering(tier))
+        planned = self.plan["tiers"][tier]
+        return not (planned["new"] or planned["roll"] or self.stopped(tier))
+
+    def held(self, resumed: t.Collection[str]) -> list[str]:
+        """Returns the applications that have to stay stopped, unless they are ``resumed``."""
+        marked = {*self.desired.held, *(name for host in self.record.observed.values() for name in host.unrecorded)}
+        return [name for name in self.catalog if name in marked and name not in resumed and "all" not in resumed]
+
+    def out_of_line(self) -> set[str]:
+        """Returns the applications that a deployment has to look at, even if the inventory has not changed."""
+        apps, hosts = self.desired.apps, self.record.observed
+        found = {name for name, app in apps.items() if app.coming or reconcile.of_members(name, app, hosts)}
+        for host, seen in hosts.items():
+            members = {name: member for name, member in seen.members.items() if name in apps}
+            found |= {name for name in members if reconcile.fenced_releases(apps[name], host, members[name])}
+        return found - set(self.held(())) - set(self.record.unchanged.alone)
+
+    def good_set(self, tier: str) -> str:
+        """Returns the name under which a member records the release that has passed."""
+        return self.record.announced.get(tier) or self.back_sets.get(tier) or self.back_to or self.record.rollout["run"]
 
     def witnesses(self) -> list[str]:
         """Hosts whose journals belong in the report: the members that changed, and the edge, which drains them."""

@@ -71,6 +71,8 @@ class Switch(Step):
     name = "switch"
     state: str = "active"
     recorded: bool = False
+    # Containers from before this run are recreated.
+    restarts: bool = False
 
     def doing(self) -> str:
         return "starting the earlier release" if self.recorded else "starting the release"
@@ -134,6 +136,7 @@ class Drain(Asking):
     name = "drain"
     activity = "letting open requests finish"
     slot: str = ""
+    whole: bool = False
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -154,6 +157,36 @@ class Retire(Step):
 
     name = "retire"
     activity = "stopping the old release"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Stop(Step):
+    """Stops a member that lacks the release that should run."""
+
+    name = "stop"
+    activity = "stopping it, because it lacks the release"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Restored(Step):
+    """Updates a tier for restored data. One whose data follow from them is emptied."""
+
+    name = "restored"
+    activity = "updating it for the restored data"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Refilled(Step):
+    """Waits until an emptied member has its data again."""
+
+    name = "refilled"
+    activity = "rebuilding its data"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AfterRestore(Step):
+    name = "after_restore"
+    activity = "running after_restore"
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -32,6 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mod
     MEMBER,
     MIGRATION,
     OLDER,
+    RESTART,
     REVERT,
     START,
     Entry,
@@ -87,7 +88,7 @@ def member_turn(run: Run, tier: str, staged: Members, taken: list[Step], way: st
     replaces = bool(first.get("starts_first")) and first["state"] != RELOAD
     if replaces and entry["role"] == ROLE and steps.Drain.name in entry["hooks"]:
         found = dataclasses.replace(found, withdraw=[release.step(steps.Drain, entry, unchecked=True)])
-    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK or run.record.scope else revert)
+    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK else revert)
 
 
 def canary_of(planned: PlannedTier, host: str) -> str:
@@ -158,8 +159,7 @@ def migration(run: Run, entry: Entry, phase: str, **fields: t.Any) -> list[Step]
         return [] if run.back_to else hook(steps.Migrate, entry, migrate=phase, **fields)
     file = steps.Migrate.name if entry["remote"] else ""
     step = release.step(steps.Migrate, entry, migrate=phase, hook=file, **fields)
-    # A rollback with data brings back the data that its release fits.
-    is_due = bool(run.back_to) and not run.record.scope if phase == "plan" else not run.back_to
+    is_due = bool(run.back_to) if phase == "plan" else not run.back_to
     return [step] if is_due and step.key in entry["hooks"] else []
 
 
@@ -176,16 +176,6 @@ def after_migration(run: Run, entry: Entry) -> list[Step]:
     return found
 
 
-def has_migrated(run: Run, tier: str) -> bool:
-    """Whether members of an application only catch up with the others, whose release is the last known good one."""
-    if run.catalog[tier]["role"] != ROLE:
-        return False
-    members = [run.staged(tier, host) for host in run.answering(tier)]
-    images = {tuple(each.get("release_images", {}).get(each.get("release", ""), ())) for each in members}
-    is_ahead = any(each["state"] == CURRENT and each.get("current") and not is_unchecked(each) for each in members)
-    return is_ahead and len(images) == 1
-
-
 def change_turns(run: Run, tier: str) -> list[Turn]:
     """Expand the data, start the members that do not run, and update the others."""
     entry, planned = run.catalog[tier], run.plan["tiers"][tier]
@@ -193,16 +183,13 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
     roll = {host: run.staged(tier, host) for host in planned["roll"]}
     way = OLDER if run.back_to else FORWARD
     found = []
-    changing = [host for host, staged in {**new, **roll}.items() if is_other_release(staged)]
-    changing = [host for host in changing if not run.staged(tier, host).get("only_scales")]
-    if changing and not has_migrated(run, tier) and (expand := migration(run, entry, "expand", vital=True)):
+    changing = points.migrating_members(run, tier)
+    if changing and (expand := migration(run, entry, "expand", vital=True)):
         notices = after_migration(run, entry)
         found.append(turn(CHORE, tier, changing[:1], [points.LOCK, *expand], subject=tier + EXPANSION, always=notices))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
         taken = [steps.Lock(), release.switch(entry, way)]
-        # A rollback with data has stopped both slots of a killed rollout.
-        taken += [release.retire(entry)] if run.record.scope and not entry["remote"] else []
         start = member_turn(run, tier, new, taken, way, [])
         found.append(dataclasses.replace(start, kind=START))
     if roll:
@@ -218,7 +205,8 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     if not answering:
         return []
     staged = [run.staged(tier, host) for host in answering]
-    changed = not run.dry and bool(planned["new"] or planned["roll"] or any(map(is_unchecked, staged)))
+    is_new_set = tier in run.record.announced and run.record.announced[tier] != run.desired.apps[tier].set
+    changed = not run.dry and bool(planned["new"] or planned["roll"] or is_new_set or any(map(is_unchecked, staged)))
     # A dry run cannot ask a cluster that does not run yet.
     configures = configures and not (run.dry and staged[0]["state"] == NEW)
     configure = hook(steps.Configure, entry, vital=True) if configures else []
@@ -324,6 +312,9 @@ def to_roll_back(run: Run, tier: str) -> dict[str, Staged]:
         staged = run.staged(tier, host)
         earlier = DONE if staged.get("state") == CURRENT or staged.get("unfinished") else ""
         before = last_good(staged) or staged.get("current")
+        if (app := run.desired.apps.get(tier)) and app.current:
+            # A member that lacks the set is stopped afterwards.
+            before = app.current.releases.get(host)
         if run.outcomes.get((tier, host), earlier) == DONE and before and before != staged["release"]:
             found[host] = {**staged, "state": CHANGED, "release": before}
     return found
@@ -339,8 +330,7 @@ def backward(run: Run) -> list[Turn]:
             # Any member may be the cause.
             found.append(turn(CHORE, tier, run.answering(tier), [release.step(steps.Diagnose, entry)], way=BACK))
         going = {}
-        # After a rollback with data, the newer release no longer fits them.
-        for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) and not run.record.scope else ():
+        for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) else ():
             if why := planned["members"][host]["stays"]:
                 found.append(turn(CHORE, tier, [host], [], way=BACK, says=f"{tier} on {host} keeps its release: {why}"))
             else:
@@ -407,4 +397,4 @@ def prober(run: Run, everybody: t.Sequence[str]) -> str:
 
 def is_due(run: Run, planned: Turn) -> bool:
     """Whether a turn is still taken when its time has come. A rollback goes on whatever happens to one member."""
-    return planned.goes_back or planned.kind == DRY_RUN or run.dry or not run.stopped(planned.tier)
+    return planned.goes_back or planned.kind in (DRY_RUN, RESTART) or run.dry or not run.stopped(planned.tier)

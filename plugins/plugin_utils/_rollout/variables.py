@@ -59,8 +59,6 @@ class Variables:
     def tiers(self) -> Catalog:
         """A renewal of certificates is about the tiers that have one."""
         found = selected(self.catalog, self.variables.get("rollout_only") or "")
-        if "rollback_app" in self.raw and (scope := self.run.record.scope):
-            return {tier: entry for tier, entry in found.items() if tier in scope}
         if self.flag("rollout_renews"):
             return {tier: entry for tier, entry in found.items() if entry["certificate"] is not None}
         return found

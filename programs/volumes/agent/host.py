@@ -11,12 +11,12 @@ import re
 import shutil
 import subprocess
 
-from ....plugins.module_utils._host import applications
+from ....plugins.module_utils._desired import holds
 from ...backup_base.settings import Json, Problem, usable
 
 FILE = "/etc/platform-volumes/settings.json"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]*")
-HELD = pathlib.Path(applications.HELD)
+HELD = pathlib.Path(holds.HELD)
 
 
 @dataclasses.dataclass(frozen=True)

@@ -1,0 +1,164 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compares the record of what should run with what is observed. Pure.
+
+Runs, the healer, the boot and `status` all decide by it. A platform is healthy when it finds nothing to do.
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from .._release.model import same_containers
+from .model import CLOSING, OPENING, REPLACING, App, Desired, Host, Member, Operation, ReleaseSet
+
+# A member has to start, or to stop. The members of an application have to get one release.
+START, FENCE, UNIFY = "start", "fence", "unify"
+# A hold has to begin or to end on a host. One that the record does not know waits for a person.
+CLOSE, OPEN, RESUME = "close", "open", "resume"
+# An operation has to be repeated. Derived data have to be rebuilt.
+FINISH, REBUILD = "finish", "rebuild"
+
+MISSED_ROLLOUT, MISSED_RESTORE = "has missed a rollout", "was not started after a restore of its data"
+MOVED = "was moved off this host, or removed"
+
+
+@dataclasses.dataclass(frozen=True)
+class Action:
+    """Something that is left to do. ``command`` has the words after `corrente` that do it."""
+
+    kind: str
+    name: str
+    host: str
+    cause: str
+    command: tuple[str, ...] = ("deploy",)
+    # The member is stopped because the record does not allow its release.
+    is_fenced: bool = False
+
+
+def has(one: ReleaseSet, host: str, release: str) -> bool:
+    return host in one.releases and same_containers(one.releases[host], release)
+
+
+def why_fenced(app: App | None, host: str, release: str, started: float) -> str:
+    """Returns why a release must not run on a host, or nothing. A run has last ``started`` it at that generation."""
+    # That run knew at least what this copy of the record does.
+    if app is None or not release or started >= app.changed:
+        return ""
+    is_coming = any(has(each, host, release) for each in app.coming)
+    if host in app.left and not is_coming:
+        return MOVED
+    # The host may have been renamed.
+    if host not in app.hosts and not is_coming:
+        return ""
+    if started < app.epoch:
+        return MISSED_RESTORE
+    return "" if any(has(each, host, release) for each in app.allowed) else MISSED_ROLLOUT
+
+
+def fenced_releases(app: App, host: str, member: Member) -> dict[str, str]:
+    """Returns the causes by release, for the current one and those that run."""
+    causes = {}
+    for release in (member.current, *member.running):
+        if cause := why_fenced(app, host, release, member.started.get(release, 0)):
+            causes[release] = cause
+    return causes
+
+
+def common_set(app: App, running: t.Mapping[str, t.Collection[str]]) -> ReleaseSet | None:
+    """Returns the set that has all these releases, which are by host."""
+    for one in app.allowed:
+        if all(has(one, host, release) for host, releases in running.items() for release in releases):
+            return one
+    return None
+
+
+def of_members(name: str, app: App, hosts: t.Mapping[str, Host]) -> list[Action]:
+    found, serving = [], {}
+    command = ("rollback", name) if app.returning_to else ("deploy",)
+    for host, seen in hosts.items():
+        member = seen.members.get(name, Member())
+        fenced = fenced_releases(app, host, member)
+        serving[host] = [release for release in member.running if release not in fenced]
+        if causes := [fenced[release] for release in member.running if release in fenced]:
+            found.append(Action(FENCE, name, host, f"{causes[0]}, and still runs"))
+        elif host in app.hosts and member.current in fenced and not member.running:
+            found.append(Action(START, name, host, f"{fenced[member.current]}, so it is stopped", is_fenced=True))
+        elif member.switching and (member.running or host in app.hosts):
+            found.append(Action(UNIFY, name, host, "is in the middle of a switch", command))
+        elif host in app.hosts and not member.is_up:
+            found.append(Action(START, name, host, "is not healthy" if member.running else "does not run"))
+    common = common_set(app, serving)
+    # A set does not know the releases that a run of an earlier version has started.
+    is_known = all(common_set(app, {host: [release]}) for host in serving for release in serving[host])
+    if is_known and any(serving.values()) and (not common or any(serving.get(host) for host in common.pending)):
+        found.append(Action(UNIFY, name, "", "has two releases", command))
+    return found
+
+
+def of_holds(desired: Desired, host: str, seen: Host, closes: bool = False) -> list[Action]:
+    """Only the run that begins a hold ``closes`` in its first phase, so one that died there closes nothing later."""
+    found, kept = [], set()
+    for each in desired.operations:
+        if each.phase != OPENING:
+            kept.update(each.apps, each.pages)
+        if each.phase != OPENING and (closes or each.phase != CLOSING):
+            lacking = set(each.apps) - seen.marks.keys()
+            if seen.has_edge:
+                lacking |= set(each.pages) - seen.pages.keys()
+            found += [Action(CLOSE, name, host, "is not held yet", tuple(each.command)) for name in sorted(lacking)]
+    for name in sorted({*seen.marks, *seen.pages} - kept):
+        if name in seen.unrecorded:
+            command = ("playbook", "site", "-e", "resume_apps=all")
+            found.append(Action(RESUME, name, host, "is held by a recovery or restore that has not ended", command))
+        else:
+            found.append(Action(OPEN, name, host, "is still held"))
+    return found
+
+
+def is_unfinished(operation: Operation, hosts: t.Mapping[str, Host]) -> bool:
+    """An operation that holds nothing and has no data half replaced needs no repetition."""
+    closed = {name for seen in hosts.values() for name in (*seen.marks, *seen.pages)}
+    return operation.phase == REPLACING or bool(closed & {*operation.apps, *operation.pages})
+
+
+def reconcile(desired: Desired, hosts: t.Mapping[str, Host]) -> list[Action]:
+    """Returns what is left to do on the ``hosts`` that answer, in the order in which it has to be done."""
+    found, waiting = [], set()
+    for each in desired.operations:
+        if is_unfinished(each, hosts):
+            waiting.update(each.apps, each.pages, each.derived)
+            cause = "has not ended" + (", and the data may be half replaced" if each.phase == REPLACING else "")
+            cause += f". It holds {', '.join(each.apps)}" if each.apps else ""
+            found.append(Action(FINISH, f"The {each.kind} of {', '.join(each.stores)}", "", cause, tuple(each.command)))
+    later = []
+    for host, seen in hosts.items():
+        later += [action for action in of_holds(desired, host, seen) if action.kind != CLOSE]
+        for tier, stale in desired.stale.items():
+            if host in stale:
+                later.append(Action(REBUILD, tier, host, "has data from before a restore"))
+    held = {action.name for action in later if action.kind == RESUME}
+    for name, app in desired.apps.items():
+        if name not in held:
+            later += of_members(name, app, hosts)
+    later.sort(key=lambda action: action.command == ("deploy",))
+    return found + [action for action in later if action.name not in waiting]
+
+
+def sentences(actions: t.Iterable[Action]) -> list[str]:
+    """Returns one sentence for all hosts on which the same is wrong."""
+    places: dict[tuple[str, str], list[str]] = {}
+    for action in actions:
+        places.setdefault((action.name, action.cause), []).extend(filter(None, [action.host]))
+    found = []
+    for (name, cause), hosts in places.items():
+        found.append(f"{name} on {', '.join(hosts)} {cause}." if hosts else f"{name} {cause}.")
+    return found
+
+
+def advice(actions: t.Iterable[Action]) -> list[tuple[str, ...]]:
+    """Returns the commands that help, in their order."""
+    return list(dict.fromkeys(action.command for action in actions))
