@@ -58,7 +58,7 @@ class Unchanged:
 
 def digest_of_files(paths: t.Iterable[str]) -> str:
     digest = hashlib.sha256()
-    for path in paths:
+    for path in map(os.path.expanduser, paths):
         for name in list_tree(path) if os.path.isdir(path) else [""] if os.path.isfile(path) else []:
             with open(os.path.join(path, name) if name else path, "rb", buffering=0) as stream:
                 # hashlib.file_digest fills a large buffer for each file, and most are small.

@@ -21,6 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.finger
     inputs,
     shared_values,
     skipped,
+    with_sources,
 )
 
 GROUPS = {"all": ["a", "b"], "redis": ["a", "b"], "mongodb": ["a"], "app": ["b"]}
@@ -92,6 +93,15 @@ def test_source_files_and_certificates_are_inputs(tmp_path):
         file.write_text(content)
         seen.append((fingerprints(worker_source_files=[{"src": str(file)}]), host_inputs(fingerprints(), CATALOG, "b", str(tmp_path))))
     assert [differing(*pair) for pair in zip(*seen, strict=True)] == [PARTS, PARTS - {"mongodb"}]
+
+
+def test_a_file_in_the_home_directory_is_an_input(tmp_path, monkeypatch):
+    monkeypatch.setenv("HOME", str(tmp_path))
+    seen = []
+    for content in ("one", "other"):
+        (tmp_path / "shop.conf").write_text(content)
+        seen.append(with_sources({"files": {"/etc/shop.conf": {"src": "~/shop.conf"}}}))
+    assert seen[0] != seen[1]
 
 
 def test_what_is_not_known_has_no_fingerprint():
