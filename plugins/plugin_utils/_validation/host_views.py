@@ -29,7 +29,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 LATER = ("ansible_facts", "rollout")
 ISSUED = ("platform_leaf_certificate", "platform_leaf_key")
 # How a host is reached, for the message when it cannot be.
-CONNECTION = ("ansible_host", "ansible_user", "ansible_ssh_user", "ansible_port", "ansible_python_interpreter")
+CONNECTION = (
+    "ansible_host",
+    "ansible_user",
+    "ansible_ssh_user",
+    "ansible_port",
+    "ansible_ssh_port",
+    "ansible_python_interpreter",
+)
 
 
 class HostView:

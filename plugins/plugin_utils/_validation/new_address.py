@@ -36,7 +36,7 @@ def peer_of(host: str, checked: Values, answers: Values) -> str:
 
 def ssh_port(summary: Values) -> int:
     connection = summary["connection"]
-    return int(connection.get("ansible_port") or connection.get("ansible_ssh_port") or 22)
+    return int(connection.get("ansible_ssh_port") or connection.get("ansible_port") or 22)
 
 
 def findings_of(host: str, virtual: str, outcome: str) -> list[dict[str, t.Any]]:

@@ -25,7 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 def unreachable(findings: Findings, host: str, values: Values, text: str) -> None:
     address = values.get("ansible_host") or values.get("platform_address") or host
     user = values.get("ansible_user") or values.get("ansible_ssh_user") or "the current user"
-    port = values.get("ansible_port") or values.get("ansible_ssh_port") or 22
+    port = values.get("ansible_ssh_port") or values.get("ansible_port") or 22
     text = " ".join(str(text).split())
     lower = text.lower()
     if "permission denied" in lower or "authentication" in lower:

@@ -7,6 +7,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import new_address
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_views import HostView, host_summary
 
 VIP = "192.0.2.10"
 
@@ -50,3 +51,13 @@ def test_a_finding_names_the_way_out_and_can_be_accepted(outcome, codes):
     assert [each["code"] for each in found] == codes
     for each in found:
         assert "edge_load_balancer_networks" in each["fix"] and each["value"] == VIP and CODES[each["code"]].acceptable
+
+
+@pytest.mark.parametrize(
+    ("values", "port"),
+    [({}, 22), ({"ansible_port": 1}, 1), ({"ansible_ssh_port": 2}, 2), ({"ansible_port": 1, "ansible_ssh_port": 2}, 2)],
+)
+def test_the_peer_is_reached_at_the_port_that_ansible_uses(values, port):
+    view = HostView("a", {}, {})
+    view.values.update(values)
+    assert new_address.ssh_port(host_summary(view, {})) == port
