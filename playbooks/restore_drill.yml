@@ -74,7 +74,8 @@
       ansible.builtin.assert:
         # systemd takes what it was told to end for a success.
         that: drill_done.rc == 0 and drill_answer | length > 0
-        success_msg: "{{ lookup('ansible.builtin.file', drill_reports ~ '/latest.md').splitlines() }}"
+        # Ansible evaluates both messages.
+        success_msg: "{{ lookup('ansible.builtin.file', drill_reports ~ '/latest.md').splitlines() if drill_answer else '' }}"
         fail_msg: "{{ (drill_done.stderr | default('') or drill_ended).splitlines() }}"
       vars:
         drill_ended: The drill was ended before it had verified anything, as a restore does that cannot wait. Run it again.

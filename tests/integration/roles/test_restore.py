@@ -141,7 +141,8 @@ def test_a_restore_comes_to_its_end_where_a_host_of_the_graph_is_lost(tmp_path: 
     assert "Configure users, constraints and indexes" in shown
 
 
-def test_a_drill_by_hand_can_be_ended_and_has_then_proven_nothing(tmp_path: pathlib.Path) -> None:
+@pytest.mark.parametrize("is_first", [False, True])
+def test_a_drill_by_hand_can_be_ended_and_has_then_proven_nothing(tmp_path: pathlib.Path, is_first: bool) -> None:
     run = f"""#!/bin/sh
 while [ "${{1#--}}" != "$1" ]; do echo "$1" >> {tmp_path}/options; shift; done
 exec "$@"
@@ -149,7 +150,7 @@ exec "$@"
     inventory = {"all": {"vars": {**HERE, "platform_root": str(tmp_path)}, "children": {"backup": {"hosts": {"ops1": {}}}}}}
     reports = {f"{home}/{name}": "All is well." for home in ("backup/reports", "reports/restore-drill") for name in ("latest.md", "index.html")}
     programs = {"bin/systemd-run": run, "bin/platform-backup": "#!/bin/sh\necho\n"}
-    write_files(tmp_path, {"hosts.json": inventory, **programs, **reports})
+    write_files(tmp_path, {"hosts.json": inventory, **programs, **({} if is_first else reports)})
     code, shown = run_playbook(tmp_path, "playbooks/restore_drill.yml")
     options = dict(line.split("=") for line in (tmp_path / "options").read_text(encoding="utf-8").split() if "=" in line)
     assert fnmatch.fnmatch(options["--unit"], DRILLS)
