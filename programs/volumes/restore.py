@@ -55,7 +55,7 @@ def revive(_scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, 
 def places_by_agent(config: Json, ca_file: str, home: pathlib.Path, only: str) -> dict[Agent, list[Place]]:
     hosts = destinations(entries_of(read(home / "manifest.json")), config["apps"])
     found: dict[Agent, list[Place]] = {}
-    for place, host in selected(hosts, only).items():
+    for place, host in selected(hosts, only, config.get("members", {})).items():
         found.setdefault(Agent.of(config, ca_file, host), []).append(place)
     return found
 

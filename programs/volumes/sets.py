@@ -91,15 +91,21 @@ def destinations(places: t.Collection[Place], apps: t.Mapping[str, t.Sequence[st
     return found
 
 
-def selected(hosts: t.Mapping[Place, str], only: str) -> dict[Place, str]:
-    """Those that restore_only names. Raises Failure."""
-    names = names_in(only)
+def selected(hosts: t.Mapping[Place, str], only: str, members: t.Mapping[str, str]) -> dict[Place, str]:
+    """Those that restore_only names, by their application's present name or its first one. Raises Failure.
+
+    ``members`` has each application's present name by the name under which its data are stored.
+    """
+    names, found = names_in(only), set()
+    today = {place: place._replace(app=members.get(place.app, place.app)) for place in hosts}
     for name in names:
-        if not any(place.has_name(name) for place in hosts):
-            present = ", ".join(sorted(map(str, hosts))) or "none"
+        named = [place for place in hosts if place.has_name(name) or today[place].has_name(name)]
+        found.update(named)
+        if not named:
+            present = ", ".join(sorted(map(str, today.values()))) or "none"
             raise Failure(
                 "NOT_THERE",
                 f"Nothing was changed. restore_only names {name!r}. Accepted are APPLICATION, APPLICATION/VOLUME and "
                 f"APPLICATION/VOLUME/HOST. Of the deployed applications, the backup has: {present}.",
             )
-    return {place: host for place, host in hosts.items() if not names or any(map(place.has_name, names))}
+    return {place: host for place, host in hosts.items() if not names or place in found}

@@ -35,6 +35,15 @@ def is_named(name: str, only: str) -> bool:
     return any(f"{name}/".startswith(f"{part}/") or part.startswith((f"{name}.", f"{name}/")) for part in parts)
 
 
+def present_name(catalog: Catalog, item: Values) -> str:
+    """A volume's name with that which its application has now. Other data keep their names."""
+    owner, _slash, volume = item["name"].partition("/")
+    for name, stored_as in data_names_of(catalog).items():
+        if item["tier"] == VOLUMES and stored_as == owner:
+            return f"{name}/{volume}"
+    return str(item["name"])
+
+
 def reaches_all(catalog: Catalog, item: Values) -> bool:
     """Whether the options of these data also lead to data that the application's record does not name."""
     offer = catalog[item["tier"]]["offers"] if item["tier"] in catalog else None
@@ -55,7 +64,9 @@ def users(catalog: Catalog, tiers: t.Collection[str], only: str, records: Values
         else:
             restored = [item for item in data if item["tier"] in tiers]
             whole = not only or any(catalog[tier]["backup"]["parts"] == "patterns" for tier in catalog.keys() & tiers)
-            is_user = any(whole or is_named(item["name"], only) or reaches_all(catalog, item) for item in restored)
+            names = [each for item in restored for each in (item["name"], present_name(catalog, item))]
+            is_user = any(whole or is_named(each, only) for each in names)
+            is_user = is_user or any(reaches_all(catalog, item) for item in restored)
         if is_user:
             found.append(name)
     held = with_callers(catalog, found)

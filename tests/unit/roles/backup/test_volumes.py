@@ -7,13 +7,14 @@ import hashlib
 import json
 
 import pytest
-from applications import BASE, DOMAIN, GROUPS
+from applications import BASE, DOMAIN, GROUPS, catalog_with
 from backup_program import code, part, settings_in
 from templates import evaluate, inventory, render
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import sharing, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.records import data_names_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds, stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
 from ansible_collections.novacorrente.platform.programs.volumes.agent.host import Host
@@ -99,8 +100,19 @@ def test_the_host_that_gets_a_volume(then, now, wanted):
 @pytest.mark.parametrize(("only", "count"), [("", 4), ("shop", 3), ("shop/up", 2), ("shop/up/a, shop2", 2)])
 def test_what_restore_only_names(only, count):
     hosts = dict.fromkeys(map(Place.of, ["shop/up/a", "shop/up/a.b", "shop/up.2/a", "shop2/up/a"]), "a")
-    assert len(selected(hosts, only)) == count
-    assert code(lambda: selected(hosts, f"{only},up")) == "NOT_THERE"
+    assert len(selected(hosts, only, {})) == count
+    assert code(lambda: selected(hosts, f"{only},up", {})) == "NOT_THERE"
+
+
+@pytest.mark.parametrize("only", ["shop", "shop/up", "shop/up/a", "web", "web/up"])
+def test_a_renamed_application_is_restored_and_held_by_either_name(only):
+    hosts = dict.fromkeys(map(Place.of, ["web/up/a", "blog/up/a"]), "a")
+    assert list(selected(hosts, only, {"web": "shop"})) == [Place.of("web/up/a")]
+    with pytest.raises(Exception, match=r"the backup has: blog/up/a, shop/up/a\."):
+        selected(hosts, "other", {"web": "shop"})
+    catalog, _problems = catalog_with({"shop": {"data_name": "web"}, "blog": {"ports": [9000]}})
+    records = {name: {"data": [{"tier": "volumes", "name": f"{stored}/up"}]} for name, stored in data_names_of(catalog).items()}
+    assert holds.users(catalog, ["volumes"], only, records) == ["shop"]
 
 
 @pytest.mark.parametrize("name", ["../../etc", "/etc/ssh", "shop/../a", "shop/up", "shop/up/a/b"])
