@@ -80,12 +80,8 @@ class ActionModule(ActionBase):
             os._exit(0)
 
     def _ends_within(self, seconds: float) -> bool:
-        due = time.time() + seconds
-        while time.time() < due <= time.time() + seconds:
-            time.sleep(min(seconds, 1))
-            if holder.is_gone(self._holder):
-                return True
-        return False
+        time.sleep(seconds)
+        return holder.is_gone(self._holder)
 
     def _touch(self, host: str, given: dict[str, t.Any]) -> dict[str, t.Any]:
         """Say that the holder still lives: the file's time tells when he was last heard of.

@@ -55,6 +55,7 @@ def awaited(inventory: Inventory) -> t.Iterator[None]:
         if "since" not in answer:
             raise Failure(answer["msg"], answer.get("stderr", ""), 2)
         os.environ[holder.HELD_BY] = str(os.getpid())
+        os.environ[holder.NOTED_IN] = holder.notes_directory()
         try:
             yield
         finally:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import contextlib
 import getpass
+import hashlib
 import os
 import pathlib
 import platform
@@ -19,9 +20,12 @@ import typing as t
 
 from ...module_utils._base.processes import started
 from .._base.git import git
+from .._base.inventory import run_directory
 
 # The process that has waited for the lock, and holds it for the playbooks that it starts.
 HELD_BY = "PLATFORM_LOCK_HELD_BY"
+# The directory in which that process and those playbooks note that they hold it.
+NOTED_IN = "PLATFORM_LOCK_NOTED_IN"
 PROC = pathlib.Path("/proc")
 MACHINE_ID = pathlib.Path("/etc/machine-id")
 
@@ -88,6 +92,18 @@ def described(pid: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 def new_run() -> str:
     return f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}-{secrets.token_hex(2)}"
+
+
+def notes_directory() -> str:
+    return os.environ.get(NOTED_IN) or run_directory()
+
+
+def note_of(run: str) -> pathlib.Path:
+    """The file that exists from the moment at which a run has the lock until it gives the lock up itself.
+
+    The heartbeat is in another process than the release. The lock hosts refuse it alike after a release and a takeover.
+    """
+    return pathlib.Path(notes_directory(), f"lock-{hashlib.sha256(run.encode()).hexdigest()[:16]}")
 
 
 def ask_for_lock(

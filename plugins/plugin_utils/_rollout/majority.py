@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The platform's lock on several hosts. A run holds it while a majority of them name that run, so two never do.
 
-Both drivers use it. It does no I/O itself. Private to this collection.
+Both drivers use it. It reaches no host itself. Private to this collection.
 """
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import time
 import typing as t
@@ -21,6 +22,10 @@ NOTES = ("checkout", "summary", "missed", "intention")
 CUT_OFF = (
     "This run has not reached a majority of the lock hosts for {seconds:.0f} s. It stops now, because another run may "
     "take over. Run it again when the hosts answer."
+)
+LOST = (
+    "This run has lost the lock of the platform: another run has taken it over, or it was released by hand. It stops "
+    "now. See `corrente releases` for what has happened meanwhile, and run it again."
 )
 
 
@@ -45,9 +50,17 @@ class Lock:
 
     def call(self, given: t.Mapping[str, t.Any]) -> Answer:
         """``given`` are the module's options."""
-        if len(self.roots) == 1:
-            return self.on(self.asked[0], given)
         state = given.get("state", "taken")
+        if state in ("released", "left"):
+            holder.note_of(given.get("run", "")).unlink(missing_ok=True)
+        answer = self.on(self.asked[0], given) if len(self.roots) == 1 else self.on_several(state, given)
+        if state == "taken" and "since" in answer:
+            # With a full disk, the run learns of a lost lock only at its next check.
+            with contextlib.suppress(OSError):
+                holder.note_of(answer["run"]).touch()
+        return answer
+
+    def on_several(self, state: str, given: t.Mapping[str, t.Any]) -> Answer:
         if state == "taken":
             return self.take({**given, "lock_hosts": dict(self.roots)})
         return self.renew(given) if state == "renewed" else self.release(given)
@@ -117,22 +130,31 @@ class Lock:
         return {"failed": True, "msg": " ".join([need, *causes, consequence, "Bring the hosts back, and run again."])}
 
     def keep(self, run: str, seconds: float, ends: t.Callable[[float], bool]) -> str:
-        """Renews it until it is released, or until the run ``ends`` within the given seconds.
+        """Renews it until the run has released it, or has ended. ``ends`` waits for that end for the given seconds.
 
         Returns why the run has to stop at once, or nothing. A single lock host may be away, as when it is rebooted.
         """
         # The clock of the wall, since the other one stands still while a laptop sleeps.
         confirmed = time.time()
-        while not ends(seconds):
+        while not ends_within(seconds, ends):
             asked = time.time()
             answer = self.renew({"state": "renewed", "run": run}, everywhere=True)
             if answer.get("refused"):
-                break
+                return LOST if holder.note_of(run).exists() else ""
             if is_granted(answer):
                 confirmed = asked
             elif len(self.roots) > 1 and time.time() - confirmed > MISSED * seconds:
                 return CUT_OFF.format(seconds=time.time() - confirmed)
         return ""
+
+
+def ends_within(seconds: float, ends: t.Callable[[float], bool]) -> bool:
+    """Waits in short steps, so that the wait is over as soon as a laptop wakes."""
+    due = time.time() + seconds
+    while not ends(min(seconds, 1)):
+        if not time.time() < due <= time.time() + seconds:
+            return False
+    return True
 
 
 def is_granted(answer: Answer) -> bool:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import pathlib
@@ -114,21 +115,21 @@ def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_on
     assert holder_of(home)["run"] != holder["run"]
 
 
-@pytest.mark.rare
-def test_the_heartbeat_ends_with_the_lock(home: pathlib.Path):
-    first = start_playbook(home, "playbooks/internal/open.yml", home / "hold.yml", "-e", "lock_heartbeat=0.1")
+@pytest.mark.parametrize("by_itself", [True, False])
+def test_a_playbook_goes_on_without_its_lock_only_if_it_has_released_it(home: pathlib.Path, by_itself: bool):
+    release = {"state": "released", "run": "{{ rollout.run }}", "root": str(home)}
+    tasks = [{"novacorrente.platform.rollout_lock": release}, {"command": "sleep 2"}]
+    write_files(home, {"on.yml": [{"hosts": "one", "gather_facts": False, "tasks": tasks if by_itself else [{"command": "sleep 20"}]}]})
+    first = start_playbook(home, "playbooks/internal/open.yml", home / "on.yml", "-e", "lock_heartbeat=0.1")
     try:
-        holder_of(home)
-        kept = (home / LOCK).rename(home / "kept")
-        time.sleep(5)
-        os.utime(kept, (1, 1))
-        kept.rename(home / LOCK)
-        time.sleep(1)
-        assert first.poll() is None
-        assert (home / LOCK).stat().st_mtime == 1
+        if not by_itself:
+            code, shown = run_playbook(home, "playbooks/repair.yml", "-e", f"repair_lock={holder_of(home)['run']}")
+            assert not code, shown
+        shown = first.communicate(timeout=60)[0]
     finally:
-        os.killpg(first.pid, signal.SIGKILL)
-        first.wait()
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(first.pid, signal.SIGKILL)
+    assert (first.returncode == 0, "has lost the lock" in shown) == (by_itself, not by_itself), shown
 
 
 def test_a_process_is_known_by_its_start():

@@ -101,3 +101,34 @@ def test_a_run_that_knows_one_lock_host_is_respected(tmp_path, controller, keepe
     assert ana.takes() and not ben.takes() and holders(tmp_path).count("") == 2
     ana.call("released")
     assert ben.takes() and not ana.takes()
+
+
+@pytest.mark.parametrize("hosts", [HOSTS, "a"])
+@pytest.mark.parametrize("has_ended", [False, True])
+def test_a_run_that_wakes_without_its_lock_stops(tmp_path, controller, hosts, has_ended):
+    ana, ben = controller("ana", hosts=hosts), controller("ben", hosts=hosts)
+    assert ana.takes()
+    fall_silent(tmp_path, hosts)
+    assert ben.takes()
+    if has_ended:
+        ben.call("released")
+    assert "has lost the lock" in ana.lock.keep("ana", 0, time.sleep)
+
+
+def test_a_run_that_has_released_its_lock_goes_on_while_another_has_it(controller):
+    ana, ben = controller("ana"), controller("ben")
+    assert ana.takes() and ana.call("released")["changed"] and ben.takes()
+    assert ana.lock.keep("ana", 0, time.sleep) == ""
+
+
+def test_the_heartbeat_follows_a_sleep_within_a_second(tmp_path, controller, monkeypatch):
+    ana, ben, waits, now = controller("ana"), controller("ben"), [], time.time
+    assert ana.takes()
+    fall_silent(tmp_path, HOSTS)
+    assert ben.takes()
+
+    def sleeps(seconds):
+        waits.append(seconds)
+        monkeypatch.setattr(time, "time", lambda: now() + 3600)
+
+    assert "has lost the lock" in ana.lock.keep("ana", 30, sleeps) and waits == [1]
