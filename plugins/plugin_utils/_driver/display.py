@@ -184,7 +184,14 @@ class Display:
         if isinstance(task.step, (steps.Configure, steps.ConfigureNew)) and result.get("changed"):
             self.say(f"{task.step.tier}: its users or settings {'would change' if self.run.dry else 'have changed'}")
         if not result.get("failed") and self.is_live(task):
-            self.say(f"{task.step.tier} {task.host}: the {'old' if self.run.back_to else 'new'} release is live")
+            self.say(f"{task.step.tier} {task.host}: {self.release_in(task)} is live")
+
+    def release_in(self, task: Task) -> str:
+        """A rollback with data also starts the members that keep their release."""
+        if not self.run.back_to:
+            return "the new release"
+        staged = self.run.staged(task.step.tier, task.host)
+        return "its unchanged release" if staged.get("release") == staged.get("current") else "the old release"
 
     def notes_of(self, step: steps.Step, result: Values) -> t.Sequence[str]:
         """The report has the evidence of a canary that has passed."""

@@ -76,7 +76,7 @@ def test_tiers_with_the_same_change_share_a_line():
     assert display.plan_lines(plan({}, {"redis": new, "web": new}, {}, {}, {})) == ["redis, web on node1: start"]
 
 
-def shown_by(kind, **of_turn):
+def shown_by(kind, back_to="", staged=None, **of_turn):
     """The lines, the status lines and the timeline of a slow member's turn."""
     taken = [
         steps.Switch(tier="web", step="switch"),
@@ -84,7 +84,8 @@ def shown_by(kind, **of_turn):
         steps.Drain(tier="web", step="drain"),
     ]
     turn, controller = Turn(MEMBER, "web", ["a"], taken, replaces=True, **of_turn), mock.Mock()
-    shown = kind(controller, mock.Mock(back_to="", record=mock.Mock(rollout={})), 0, "")
+    run = mock.Mock(back_to=back_to, record=mock.Mock(rollout={}), staged=lambda _tier, _host: staged)
+    shown = kind(controller, run, 0, "")
     shown.show_status = mock.Mock()
     for step in taken:
         shown.progress(Progress(Task(turn, "a", step)))
@@ -105,6 +106,11 @@ def test_steps_go_to_the_status_line_and_keep_their_names_in_the_timeline():
         ],
         ["switch", "canary", "drain"],
     )
+
+
+@pytest.mark.parametrize(("release", "named"), [("r1", "the old release"), ("r2", "its unchanged release")])
+def test_a_release_that_a_rollback_keeps_is_not_called_old(release, named):
+    assert shown_by(display.Display, "set", {"release": release, "current": "r2"})[0] == [f"web a: {named} is live"]
 
 
 def test_a_rollback_has_a_line():
