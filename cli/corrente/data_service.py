@@ -20,7 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.deployed_secrets import required_secrets
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files
-from corrente import images, playbooks
+from corrente import images, playbooks, presets
 from corrente.edits import file_of
 from corrente.errors import Failure
 from corrente.hosts_file import MAIN_FILE
@@ -107,6 +107,7 @@ class NewService:
         uses = entry.get("uses", [])
         if name in ([uses] if isinstance(uses, str) else uses):
             return
+        presets.refuse_edit(self.inventory, app, ["uses"])
         if not entries.is_dictionary(app):
             raise Failure(f"The entry of {app} is not written out in {entries.path}.", BY_HAND)
         if entries.is_dictionary(app, "uses"):

@@ -15,6 +15,7 @@ from ansible.parsing.vault import is_encrypted
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
+from corrente import presets
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.user_text import within_limits
@@ -48,7 +49,7 @@ class Entries:
     """Changes stay in memory until `save`. The Inventory keeps the old values, so read the project again."""
 
     def __init__(self, inventory: Inventory) -> None:
-        self.path = file_of(inventory)
+        self.inventory, self.path = inventory, file_of(inventory)
         self.is_shared = not self.path.resolve().is_relative_to(inventory.project.directory.resolve())
         self.original = self.stored = read_file(str(self.path))
         content = self.original or b""
@@ -62,7 +63,7 @@ class Entries:
         in_hosts_file = value_at(self.document.value, ["all", "vars", VARIABLE]) is not None
         self.prefix = ["all", "vars", VARIABLE] if in_hosts_file else [VARIABLE]
         entries = value_at(self.document.value, self.prefix)
-        if not isinstance(entries, dict) and (not is_null(entries) or inventory.applications()):
+        if not isinstance(entries, dict) and (not is_null(entries) or inventory.view().own_applications()):
             raise Failure(f"{VARIABLE} in {self.path} is a template, or no dictionary for all hosts.", MOVE)
 
     def written(self, app: str, *keys: str) -> str | None:
@@ -102,6 +103,7 @@ class Entries:
 
     def append(self, app: str, keys: t.Sequence[str], item: t.Any) -> None:
         """To a list, which may be missing. Not in a `batch`."""
+        presets.refuse_edit(self.inventory, app, keys)
         change = Change([*self.prefix, app, *keys], tagged(item))
         with self._editing(change):
             self.document = Document(self.document.appended(*change))
@@ -133,6 +135,9 @@ class Entries:
         return value_at(self.document.value if self.pending is None else self.pending_value, [*self.prefix, *keys])
 
     def _change(self, keys: list[str], value: t.Any) -> None:
+        # A whole entry replaces a preset.
+        if keys[1:] and not self.has(keys[0]):
+            presets.refuse_edit(self.inventory, keys[0], keys[1:])
         change = Change([*self.prefix, *keys], value)
         if self.pending is None:
             self._apply([change])

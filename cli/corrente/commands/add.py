@@ -68,15 +68,16 @@ def add_files(project: Project, extra: str, source: dict[str, str]) -> None:
 
 def add_service(project: Project, service: str, app: str | None, hosts: list[str]) -> None:
     with opened(project) as store:
-        names = store.inventory.applications()
+        names = list(store.inventory.view().own_applications())
         new = NewService(store, service)
         new.add_tier(hosts)
-        if app is not None or len(names) == 1:
+        is_only = len(names) == len(store.inventory.applications()) == 1
+        if app is not None or is_only:
             new.connect(names[0] if app is None else app)
         new.apply()
     for line in new.said:
         click.echo(printable(line))
-    if app is None and len(names) > 1:
+    if app is None and names and not is_only:
         click.echo(f"To let an application use it, run {project.command(f'add {service} APP')}.")
     deploy = project.command("deploy")
     click.echo(f"Commit the inventory, and run {deploy}." if new.said else f"The inventory has {service} already.")

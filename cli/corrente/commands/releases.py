@@ -60,6 +60,19 @@ def rows_of(answers: t.Sequence[t.Any], names: t.Container[str]) -> list[Row]:
     return sorted((row for row in rows.values() if not row.name or row.name in names), key=lambda row: -row.time)
 
 
+def ask_hosts(project: Project) -> tuple[list[t.Any], list[Failure]]:
+    """The history of each host that answers, and why the others do not."""
+    layout, answers, failures = layout_of(project), [], []
+    with concurrent.futures.ThreadPoolExecutor(32) as pool:
+        asked = [pool.submit(Remote(project, layout.hosts[host]).ask, VIEW, "history") for host in layout.used_hosts()]
+    for future in asked:
+        try:
+            answers.append(future.result())
+        except Failure as failure:
+            failures.append(failure)
+    return answers, failures
+
+
 def cells_of(row: Row) -> list[str]:
     when = time.strftime("%Y-%m-%d %H:%M", time.gmtime(row.time))
     outcome = f"{row.outcome} to {row.to[-4:]}" if row.outcome == "rolled back" else row.outcome
@@ -78,14 +91,7 @@ def releases_command(project: Project, name: str | None, everything: bool, as_js
       corrente releases
       corrente releases shop --all
     """
-    layout, answers, failures = layout_of(project), [], []
-    with concurrent.futures.ThreadPoolExecutor(32) as pool:
-        asked = [pool.submit(Remote(project, layout.hosts[host]).ask, VIEW, "history") for host in layout.used_hosts()]
-    for future in asked:
-        try:
-            answers.append(future.result())
-        except Failure as failure:
-            failures.append(failure)
+    layout, (answers, failures) = layout_of(project), ask_hosts(project)
     tiers = (
         [layout.tier(name)] if name else [tier for tier in layout.tiers.values() if everything or tier.is_application]
     )

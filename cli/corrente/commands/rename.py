@@ -6,7 +6,7 @@ from __future__ import annotations
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
-from corrente import changes
+from corrente import changes, presets
 from corrente.builds import lock_images
 from corrente.edits import Entries
 from corrente.errors import Failure
@@ -31,6 +31,7 @@ def rename_command(project: Project, app: str, name: str) -> None:
     if name in inventory.applications() or not spec.NAME.fullmatch(name):
         accepted = "at most 32 small letters, digits, - and _, beginning with a letter, that no application has"
         raise Failure(f"The new name is {name!r}.", f"Accepted are {accepted}.")
+    presets.refuse_edit(inventory, app, ["data_name"])
     entries = Entries(inventory)
     for other in inventory.applications():
         for volume in entries.names(other, "volumes"):

@@ -17,8 +17,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
-from corrente import images, playbooks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from corrente import images, playbooks, presets, upgraded
 from corrente.cache import layout_of
+from corrente.commands import releases
 from corrente.confirmation import confirm
 from corrente.direct import lock
 from corrente.direct.children import Children
@@ -52,10 +54,26 @@ def differences(before: Release, after: Release) -> dict[Keys, t.Any]:
     return found
 
 
+def sharing_image(inventory: Inventory, app: str) -> list[str]:
+    """The other applications that have the same image of the lock file."""
+    name = images.locked_name(inventory, app)
+    others = [other for other in inventory.applications() if other != app]
+    return [other for other in others if name and images.locked_name(inventory, other) == name]
+
+
+def sharing_presets(inventory: Inventory, app: str) -> list[str]:
+    """The other presets whose image changes with that of ``app``. Empty unless all that share it are presets."""
+    others = sharing_image(inventory, app)
+    return others if all(presets.is_preset(inventory, each) for each in (app, *others)) else []
+
+
 def can_lock(inventory: Inventory, app: str, image: str) -> bool:
-    """Whether the lock file can name the image without changing another application."""
+    """Whether the lock file can name the image without changing another application, unless all are presets.
+
+    Presets with one image are one program, and have no entry in which each could name its own.
+    """
     name, wanted = images.locked_name(inventory, app), image_of(image)
-    if not name or any(images.locked_name(inventory, other) == name for other in set(inventory.applications()) - {app}):
+    if not name or sharing_image(inventory, app) != sharing_presets(inventory, app):
         return False
     locked = image_of(inventory.value("platform_images")[name])
     return (locked.registry, locked.name) == (wanted.registry, wanted.name)
@@ -68,28 +86,62 @@ def is_secret(store: Store, name: str, value: t.Any) -> bool:
     return looks_secret(name, value) or any(secret and secret in value for secret in texts(store.stored))
 
 
-def write_back(store: Store, app: str, changed: dict[Keys, t.Any]) -> None:
-    inventory, entries = store.inventory, store.entries
-    project, secrets = inventory.project, inventory.application(app, "secrets").get("secrets", {})
-    for keys, value in changed.items():
-        file, written = entries.path, entries.written(app, *keys) or ""
-        if keys == ("image",) and can_lock(inventory, app, value):
-            file = project.directory / LOCK_FILE
-            images.lock_image(inventory, images.locked_name(inventory, app), value)
-        elif keys == ("image",):
-            images.set_image(inventory, entries, app, value)
-            entries.unset(app, ["build"])
-        elif value is None:
-            entries.unset(app, keys)
-        elif keys[-1] in secrets or is_secret(store, keys[-1], value):
-            continue
-        elif any(sign in written for sign in ("{{", "${", "$ANSIBLE_VAULT")):
-            # It may come from the vault, or differ between hosts.
-            continue
-        else:
-            entries.set(app, keys, value)
-        entries.save()
-        click.echo(f"Changed {app}.{'.'.join(keys)} in {os.path.relpath(file, project.root)}")
+def write_image(store: Store, app: str, image: str) -> pathlib.Path | None:
+    """Returns the file that it has changed. A preset's image can only be changed in the lock file."""
+    inventory = store.inventory
+    if can_lock(inventory, app, image):
+        images.lock_image(inventory, images.locked_name(inventory, app), image)
+        return inventory.project.directory / LOCK_FILE
+    if presets.is_preset(inventory, app):
+        return None
+    images.set_image(inventory, store.entries, app, image)
+    store.entries.unset(app, ["build"])
+    store.entries.save()
+    return store.entries.path
+
+
+def write_value(store: Store, app: str, keys: Keys, value: t.Any) -> pathlib.Path | None:
+    """Returns the file that it has changed, or None if the value has to be changed by hand."""
+    if keys == ("image",):
+        return write_image(store, app, value)
+    if presets.is_preset(store.inventory, app):
+        return None
+    entries, secrets = store.entries, store.inventory.application(app, "secrets").get("secrets", {})
+    if value is None:
+        entries.unset(app, keys)
+    elif keys[-1] in secrets or is_secret(store, keys[-1], value):
+        return None
+    elif any(sign in (entries.written(app, *keys) or "") for sign in ("{{", "${", "$ANSIBLE_VAULT")):
+        # It may come from the vault, or differ between hosts.
+        return None
+    else:
+        entries.set(app, keys, value)
+    entries.save()
+    return entries.path
+
+
+def is_stated(inventory: Inventory, app: str, keys: Keys, value: t.Any) -> bool:
+    found = inventory.application(app, keys[0]).get(keys[0])
+    return str((found or {}).get(keys[1]) if keys[1:] else found) == str(value)
+
+
+def write_back(project: Project, app: str, changed: dict[Keys, t.Any]) -> list[Keys]:
+    """Writes what a rollback has brought back into the inventory. Returns the keys that still differ."""
+    left = dict(changed)
+    try:
+        store = Store(Inventory(project))
+        for keys, value in changed.items():
+            if keys == ("image",) and is_stated(store.inventory, app, keys, value):
+                del left[keys]
+            elif file := write_value(store, app, keys, value):
+                del left[keys]
+                click.echo(f"Changed {app}.{'.'.join(keys)} in {os.path.relpath(file, project.root)}")
+        # A value may follow from one that has been written.
+        inventory = Inventory(project) if left else store.inventory
+        return [keys for keys, value in left.items() if not is_stated(inventory, app, keys, value)]
+    except Failure as failure:
+        failure.show()
+        return list(left)
 
 
 def plan_of(children: Children, name: str) -> t.Mapping[str, t.Any]:
@@ -110,11 +162,31 @@ def plan_of(children: Children, name: str) -> t.Mapping[str, t.Any]:
         raise Failure(str(error), advice, 2) from None
 
 
-def check_inventory(children: Children, name: str) -> None:
-    plan, project = plan_of(children, name), children.project
-    if plan["changes"]:
-        cause = f"{name} is rolled back, but the next deployment would change it again:\n{plan['text']}"
-        raise Failure(cause, f"Undo that in the inventory or its secrets, until {project.command('plan')} is empty.", 3)
+def check_inventory(children: Children, name: str, unwritten: t.Mapping[str, list[Keys]]) -> None:
+    """Says whether the next deployment keeps the rollback. ``unwritten`` has each tier that was rolled back."""
+    project = children.project
+    plans = {tier: plan for tier in unwritten if (plan := plan_of(children, tier))["changes"]}
+    histories = releases.ask_hosts(project)[0] if plans else []
+    older = [tier for tier in plans if upgraded.is_of_another_version(histories, tier, holder.version())]
+    for tier in older:
+        if not unwritten[tier] and not upgraded.has_changes_of_the_inventory(plans[tier]):
+            del plans[tier]
+    if older:
+        click.echo(
+            f"Another version of the platform has made the release of {', '.join(older)}. The next deployment "
+            "restarts it with the platform's files of this version, which need no undoing. It also applies any "
+            f"setting that you have changed since that release. {project.command('plan')} shows the changes."
+        )
+    if plans:
+        text = "\n".join(plan["text"] for plan in plans.values())
+        goal = "has only the platform's files" if older else "is empty"
+        advice = [f"Undo that in the inventory or its secrets, until {project.command('plan')} {goal}."]
+        for tier in plans:
+            if presets.is_preset(children.inventory, tier):
+                advice += [presets.advice(children.inventory, tier, keys) for keys in unwritten[tier]]
+        cause = f"{name} is rolled back, but the next deployment would change {', '.join(plans)} again:\n{text}"
+        raise Failure(cause, "\n".join(advice), 3)
+    click.echo("Commit the inventory." if older else f"The inventory describes what {name} runs. Commit it.")
 
 
 def by_playbook(project: Project, name: str, to: str) -> list[t.Any]:
@@ -143,8 +215,8 @@ def choice_of(project: Project, name: str, point: str) -> t.Mapping[str, t.Any]:
     return choice
 
 
-def with_data(children: Children, name: str, point: str, yes: bool) -> list[str]:
-    """Returns the applications that share the data."""
+def with_data(children: Children, name: str, point: str, yes: bool) -> dict[str, list[Keys]]:
+    """Returns the applications that share the data, each with the keys that the inventory still lacks."""
     project, platform = children.project, children.inventory.value("platform_name")
     layout_of(project).application(name)
     choice, before = choice_of(project, name, point), {}
@@ -158,20 +230,29 @@ def with_data(children: Children, name: str, point: str, yes: bool) -> list[str]
             confirm(choice["text"], platform)
         options = {"rollback_app": name, "rollback_point": choice["point"]["name"], "restore_confirm": platform}
         playbooks.play(project, "rollback_with_data", **options)
-    for app, release in before.items():
+    after = {}
+    for app in before:
         try:
-            after = release_of(project, app)
-            changed = differences(release, after)
-            # After a failed migration or a killed rollback, the old release ran before this command too.
-            if not changed and plan_of(children, app)["changes"]:
-                changed = {("image",): after["image"]}
-            write_back(Store(Inventory(project)), app, changed)
+            after[app] = release_of(project, app)
         except Failure as failure:
             failure.show()
-    return list(choice["releases"])
+    unwritten: dict[str, list[Keys]] = {app: [] for app in choice["releases"]}
+    decided: set[str] = set()
+    # Of presets that share an image, the first one whose release has changed decides it.
+    for app in sorted(after, key=lambda each: (before[each] == after[each], each != name)):
+        changed = differences(before[app], after[app])
+        # After a failed migration or a killed rollback, the old release ran before this command too.
+        if not changed and app not in decided and plan_of(children, app)["changes"]:
+            changed = {("image",): after[app]["image"]}
+        if app in decided:
+            changed.pop(("image",), None)
+        elif ("image",) in changed:
+            decided.update(sharing_presets(children.inventory, app))
+        unwritten[app] = write_back(project, app, changed) if changed else []
+    return unwritten
 
 
-def without_data(children: Children, name: str, to: str) -> list[str]:
+def without_data(children: Children, name: str, to: str) -> dict[str, list[Keys]]:
     children.start_early(name)
     from corrente.direct import rollback
 
@@ -179,12 +260,13 @@ def without_data(children: Children, name: str, to: str) -> list[str]:
         settings = rollback.roll_back(children, name, to)
     except Unsuited:
         settings = by_playbook(children.project, name, to)
-    try:
-        if settings:
-            write_back(Store(Inventory(children.project)), name, differences(*settings))
-    except Failure as failure:
-        failure.show()
-    return [name]
+    project, changed = children.project, differences(*settings) if settings else {}
+    unwritten = write_back(project, name, changed) if changed else []
+    if ("image",) in changed and ("image",) not in unwritten:
+        for other in sharing_presets(Inventory(project), name):
+            now = project.command(f"rollback {other}")
+            click.echo(f"{other} shares that image, and gets it with the next deployment, or now by {now}.")
+    return {name: unwritten}
 
 
 @click.command()
@@ -218,9 +300,7 @@ def rollback_command(project: Project, name: str, to: str | None, point: str | N
         click.get_current_context().with_resource(lock.awaited(Inventory(project)))
     children = click.get_current_context().with_resource(Children(Inventory(project)))
     if flags["data"]:
-        apps = with_data(children, name, point or "", flags["yes"])
+        unwritten = with_data(children, name, point or "", flags["yes"])
     else:
-        apps = without_data(children, name, to or "")
-    for app in apps:
-        check_inventory(children, app)
-    click.echo(f"The inventory describes what {name} runs. Commit it.")
+        unwritten = without_data(children, name, to or "")
+    check_inventory(children, name, unwritten)

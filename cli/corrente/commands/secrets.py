@@ -13,6 +13,7 @@ import click
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import rotation
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import secret_owners
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import names_in
+from corrente import presets
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
@@ -164,6 +165,7 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
         chosen = applications_for(store, names, name, apps)
         released = set() if chosen else {name}
         for app in chosen:
+            presets.refuse_edit(store.inventory, app, ["secrets", name])
             if name not in store.entries.names(app, "secrets"):
                 raise Failure(f"{app} has no secret {name!r}.", listing)
             named = names_in(store.entries.written(app, "secrets", name) or "") & set(store.stored)

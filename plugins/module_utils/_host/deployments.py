@@ -51,4 +51,6 @@ class Deployments:
 
     def add(self, holder: Json, summary: Json) -> None:
         entry = {"run": holder["run"], "time": holder["since"], "person": person_of(holder), **summary}
+        if "version" in holder:
+            entry["version"] = holder["version"]
         self.write("history.json", {"runs": [*self.history(), entry][-KEPT:]})

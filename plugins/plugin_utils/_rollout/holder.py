@@ -14,6 +14,7 @@ import hashlib
 import os
 import pathlib
 import platform
+import re
 import secrets
 import time
 import typing as t
@@ -27,6 +28,7 @@ HELD_BY = "PLATFORM_LOCK_HELD_BY"
 # The directory in which that process and those playbooks note that they hold it.
 NOTED_IN = "PLATFORM_LOCK_NOTED_IN"
 PROC = pathlib.Path("/proc")
+COLLECTION = pathlib.Path(__file__).resolve().parents[3]
 MACHINE_ID = pathlib.Path("/etc/machine-id")
 
 
@@ -83,11 +85,20 @@ def name(variables: t.Mapping[str, t.Any]) -> str:
     return str(given or git(".", "config", "user.name").strip() or person()["user"])
 
 
+def version() -> str:
+    """The collection's version. A checkout has it in galaxy.yml, and an installed collection in MANIFEST.json."""
+    for file in (COLLECTION / "galaxy.yml", COLLECTION / "MANIFEST.json"):
+        text = file.read_text("utf-8") if file.exists() else ""
+        if found := re.search(r'(?:^version|"version"): "?([^"\s]+)', text, re.MULTILINE):
+            return found[1]
+    return ""
+
+
 def described(pid: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """The option `holder` of the module rollout_lock."""
     pid = int(os.environ.get(HELD_BY) or pid)
     process = {"machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
-    return {**person(), "person": name(variables), **process}
+    return {**person(), "person": name(variables), "version": version(), **process}
 
 
 def new_run() -> str:

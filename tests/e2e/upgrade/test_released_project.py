@@ -87,7 +87,7 @@ def test_a_project_of_eeddf71b_keeps_its_databases_timers_and_backups_and_can_re
         traffic.assert_one_outage("an upgrade", RATE, RESTART_SECONDS)
         with visitors.traffic(post, RATE) as traffic:
             # The inventory cannot describe the files that the older version has rendered.
-            assert "the old release is live" in corrente("rollback", "web", status=3) and release() == old
+            assert "the old release is live" in corrente("rollback", "web") and release() == old
             assert "the new release is live" in corrente("deploy")
         traffic.assert_none_failed("a rollback to the old release, and a deployment")
         assert started() == databases and "mongodb" in databases and "postgresql" in databases
