@@ -90,15 +90,6 @@
   ansible.builtin.include_tasks: rebuild_compare.yml
   when: __neo4j_compare
 
-- name: Stop where they differ
-  ansible.builtin.assert:
-    that: __neo4j_digests.results | map(attribute='stdout') | map('from_json') | unique | length == 1
-    fail_msg: >-
-      {{ ([inventory_hostname] + __neo4j_others) | join(', ') }} differ at the same number:
-      {{ __neo4j_digests.results | map(attribute='stdout') | join(', ') }}. One of them is damaged. The data from before is kept in {{ __neo4j_aside }}.
-    quiet: true
-  when: __neo4j_compare
-
 - name: Remove the data from before, and the dump
   ansible.builtin.file:
     path: "{{ item }}"

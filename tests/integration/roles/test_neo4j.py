@@ -5,9 +5,10 @@ from __future__ import annotations
 
 import os
 import pathlib
+import re
 
 import pytest
-from plays import HERE, run_playbook, write_files
+from plays import HERE, NOWHERE, run_playbook, write_files
 
 
 def test_a_dump_is_fetched_by_whoever_logs_in(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -28,3 +29,41 @@ esac
     write_files(tmp_path, files)
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
     assert code == 0, shown
+
+
+APPLIERS = """#!/bin/sh
+case "$HOST $*" in
+*" ps "*) echo one ;;
+"$DIVERGED "*--lag) echo '{"lag": -7, "diverged": true}'; exit 1 ;;
+"$STUCK "*--checksum*) echo '{"errors": {"neo4j": "HoldEnded"}}'; exit 1 ;;
+*--lag) echo '{"lag": 0}' ;;
+"$DIVERGED "*--hold*) echo '{"applied": 12}' ;;
+*--hold*) echo '{"applied": 5}' ;;
+"$DAMAGED "*"--at 5") echo '{"sha256": "other"}' ;;
+*"--at 5") echo '{"sha256": "same"}' ;;
+*) exit 1 ;;
+esac
+"""
+
+
+@pytest.mark.parametrize(
+    ("states", "succeeds", "to_rebuild"),
+    [
+        ({}, True, []),
+        ({"DIVERGED": "b"}, True, ["b"]),
+        ({"DIVERGED": "b", "STUCK": "c"}, True, ["b", "c"]),
+        ({"OFF": "c"}, True, []),
+        ({"DIVERGED": "b", "DAMAGED": "c"}, False, []),
+        ({"STUCK": "a"}, False, []),
+    ],
+    ids=str,
+)
+def test_a_rebuilt_member_is_compared_only_with_those_that_follow_the_outbox(tmp_path, states, succeeds, to_rebuild):
+    role = {"name": "novacorrente.platform.neo4j", "tasks_from": "rebuild_compare.yml", "rolespec_validate": False}
+    environment = {**states, "HOST": "{{ item | default('') }}"}
+    play = {"hosts": "a", "gather_facts": False, "environment": environment, "tasks": [{"include_role": role}]}
+    hosts = {name: NOWHERE if name == states.get("OFF") else HERE for name in "abc"}
+    write_files(tmp_path, {"bin/docker": APPLIERS, "hosts.json": {"neo4j": {"hosts": hosts}}, "play.json": [play]})
+    code, shown = run_playbook(tmp_path, tmp_path / "play.json")
+    assert (code == 0, re.findall(r"neo4j_rebuild_member=(\w+)", shown)) == (succeeds, to_rebuild), shown
+    assert ("differ at the same number" in shown, "c cannot be reached" in shown) == ("DAMAGED" in states, "OFF" in states)
