@@ -111,7 +111,7 @@
       rescue:
         - name: Note why it was not finalized
           ansible.builtin.set_fact:
-            rollout_problems: "{{ __rollout_answers | map(attribute='msg') | list }}"
+            rollout_problems: ["{{ __rollout_cause }}"]
 
     - name: Notice that the speaker was lost
       ansible.builtin.set_fact:

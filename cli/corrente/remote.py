@@ -85,7 +85,13 @@ class Remote:
         words = self.words(program, verb, request)
         done = self.read(words) if program == VIEW or verb in READING else self.call(words, given)
         if done.returncode:
-            raise self.failure(program, done.returncode, done.stderr.decode(errors="replace"))
+            errors = done.stderr.decode(errors="replace")
+            if not errors.strip() and done.returncode != SSH_FAILED:
+                # The answer of the other program may have secrets.
+                printed = done.stdout.decode(errors="replace").splitlines()[-10:] if program == VIEW else []
+                failed = f"`{program.rpartition('/')[2]} {verb}` has failed with exit status {done.returncode}."
+                errors = "\n".join([failed, *printed])
+            raise self.failure(program, done.returncode, errors)
         return json.loads(done.stdout)
 
     def attach(self, verb: str, terminal: bool, output: t.IO[bytes] | None = None, **request: t.Any) -> int:

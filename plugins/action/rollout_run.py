@@ -11,7 +11,7 @@ import typing as t
 from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import delegates, hosts_off, playbook_options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import delegates, failed_commands, hosts_off, playbook_options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
@@ -182,7 +182,7 @@ class ActionModule(RolloutAction):
 
     def do_rescue(self, what: str, stops: str = "", advice: str = "") -> Result:
         """Records why a task has just failed. The run goes on, and fails at its end."""
-        cause = outcome.Failure(self.variables["ansible_failed_result"]).cause
+        cause = outcome.Failure(failed_commands.in_rescue(self.inputs.raw)).cause
         problem = f"{what}: {cause}\n{advice}".rstrip()
         return {**self.do_record(problem, stops), "msg": problem}
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import time
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import failed_commands, module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import playbook
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
@@ -71,7 +71,7 @@ class ActionModule(RolloutAction):
     def do_failed(self) -> Result:
         """In the rescue of a turn."""
         earlier = tasks.results_of(self.host)
-        failure = outcome.Failure(plain(self.variables["ansible_failed_result"]))
+        failure = outcome.Failure(plain(failed_commands.in_rescue(self.inputs.raw)))
         task = next(tasks.remaining(self.inputs.turn, self.host, earlier), None)
         if task is None:
             return {"failed": True, "msg": failure.cause}

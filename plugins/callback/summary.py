@@ -29,7 +29,7 @@ from ansible.plugins.callback.default import CallbackModule as Default
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processes import COMMAND
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result, short_output
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import failed_commands, run_result, short_output
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.advice import for_this_user
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.status_line import STATUS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
@@ -44,7 +44,6 @@ SILENT = (
     "v2_runner_on_start",
     "v2_runner_on_skipped",
     "v2_runner_item_on_ok",
-    "v2_runner_item_on_failed",
     "v2_runner_item_on_skipped",
     "v2_runner_retry",
     "v2_runner_on_async_poll",
@@ -59,16 +58,17 @@ def lines_of(message: t.Any) -> list[str]:
     return lines
 
 
-def last_errors(result: t.Mapping[str, t.Any]) -> list[str]:
-    return inert(str(result.get("stderr") or ""), secrets=()).splitlines()[-10:]
+def causes_of(result: t.Mapping[str, t.Any], step: str, delegates: t.Sequence[str]) -> list[str]:
+    """The lines that say why a task failed. A loop has them by item, and a command in its output.
 
-
-def causes_of(result: t.Mapping[str, t.Any]) -> list[str]:
-    """The lines that say why a task failed. A loop has them by item, and a command on its standard error."""
+    ``delegates`` has the host that the task, or each failed item, was delegated to.
+    """
     items = [item for item in result.get("results") or () if isinstance(item, t.Mapping) and (item.get("failed") or item.get("unreachable"))]
     if items:
-        return [line for item in items for line in causes_of(item)]
-    return [*lines_of(result.get("msg") or result.get("censored") or "No reason is known."), *last_errors(result)]
+        return [line for place, item in enumerate(items) for line in causes_of(item, step, delegates[place:])]
+    if "censored" in result or failed_commands.lacks_cause(result):
+        return lines_of(failed_commands.explained(failed_commands.step_named(step), result, "".join(delegates[:1])))
+    return [*lines_of(result.get("msg") or "No reason is known."), *failed_commands.last_lines(result.get("stderr"))]
 
 
 def is_step(task: t.Any) -> bool:
@@ -99,6 +99,8 @@ class CallbackModule(Default):
         for name in SILENT if self.brief else ():
             setattr(self, name, lambda *_args, **_kwargs: None)
         self.failures: list[str] = []
+        # By host and task, where the failed items have run. The loop's result does not tell.
+        self.delegates: dict[tuple[str, str], list[str]] = {}
         if self.brief and COMMAND in os.environ and not context.CLIARGS.get("check"):
             short_output.turn_on()
             for name in ("v2_playbook_on_task_start", "v2_playbook_on_handler_task_start"):
@@ -129,6 +131,12 @@ class CallbackModule(Default):
             dry = context.CLIARGS.get("check") or task.check_mode is True or task.get_vars().get("plan_only") is True
             self.say([f"{'would change' if dry else 'changed'}: {result.host.name}: {task.name or action}"], "COLOR_CHANGED")
 
+    def v2_runner_item_on_failed(self, result: t.Any) -> None:
+        if self.brief:
+            self.delegates.setdefault((result.host.name, result.task._uuid), []).append(result.task.delegate_to or "")
+        else:
+            super().v2_runner_item_on_failed(result)
+
     def v2_runner_on_failed(self, result: t.Any, ignore_errors: bool = False) -> None:
         if not self.brief:
             super().v2_runner_on_failed(result, ignore_errors)
@@ -143,7 +151,8 @@ class CallbackModule(Default):
             super().v2_runner_on_unreachable(result)
 
     def failure(self, word: str, result: t.Any) -> None:
-        first, *others = causes_of(result.result)
+        delegates = self.delegates.pop((result.host.name, result.task._uuid), [result.task.delegate_to or ""])
+        first, *others = causes_of(result.result, result.task.name, delegates)
         details = [line for line in dict.fromkeys(others) if ("detail", line) not in self.said]
         self.said.update(("detail", line) for line in details)
         lines = [f"{word}: {result.host.name}: {first}", *(f"    {line}" for line in details)]

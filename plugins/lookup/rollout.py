@@ -44,13 +44,14 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import CURRENT
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import failed_commands, hosts_off
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
     calls,
     maintenance,
     measured_canary,
+    outcome,
     release,
     release_tests,
     rollback,
@@ -221,6 +222,10 @@ class Questions(Inputs):
 
     def ask_problems(self) -> list[str]:
         return self.run.problems()
+
+    def ask_cause(self) -> str:
+        """In a rescue, why the task has failed."""
+        return outcome.Failure(failed_commands.in_rescue(self.raw)).cause
 
     def ask_escrows(self) -> bool:
         """Whether the run has changed something, and the platform has an escrow."""

@@ -27,7 +27,7 @@ def run_command(request: Request) -> None:
     words = ["/bin/sh", "-c", request["command"]]
     done = subprocess.run(words, input=request["given"].encode(), capture_output=True, check=False)
     stdout, stderr = (text.decode(errors="replace") for text in (done.stdout, done.stderr))
-    print(json.dumps({"failed": done.returncode != 0, "stdout": stdout, "msg": stderr}))
+    print(json.dumps({"failed": done.returncode != 0, "rc": done.returncode, "stdout": stdout, "msg": stderr}))
 
 
 def start(request: Request, launch: Launch, inherited: t.Iterable[int]) -> int:

@@ -69,7 +69,7 @@ class Connections:
             done = delegate.command(command, given.encode() or None)
             if done.get("lost"):
                 return done
-            return {"failed": done["rc"] != 0, "stdout": done["stdout"], "msg": done["stderr"]}
+            return {"failed": done["rc"] != 0, "rc": done["rc"], "stdout": done["stdout"], "msg": done["stderr"]}
 
         answer = self.in_session(lambda session: session.command(command, given))
         return self.by_ansible(ask) if answer is None else answer

@@ -8,10 +8,12 @@ import contextlib
 import functools
 import json
 import os
+import textwrap
 import threading
 import time
 import typing as t
 
+from .._base import failed_commands
 from .._base.values import plain
 from .._monitoring import notifications, silences
 from .._rollout import steps
@@ -36,6 +38,14 @@ SILENCE = 15
 AUDIT = "logger --tag platform-audit --priority authpriv.notice --size 8192"
 # These steps leave nothing behind.
 TEMPORARY = (steps.Begin, steps.Silence, steps.Backups)
+
+
+def with_cause(call: Call, answer: Answer) -> Answer:
+    """Gives a message to a command that has failed with nothing on its standard error."""
+    if not answer.get("failed") or str(answer.get("msg", "")).strip():
+        return answer
+    subject = f"The command `{textwrap.shorten(call.command, 60, placeholder=' ...')}`"
+    return {**answer, "msg": failed_commands.explained(subject, answer, call.host)}
 
 
 class Driver:
@@ -137,7 +147,7 @@ class Driver:
             return dict
         session = site.own_session() if call.host == CONTROLLER else site.session(call.host)
         if call.command:
-            return functools.partial(session.command, call.command, call.given)
+            return lambda: with_cause(call, session.command(call.command, call.given))
         is_secret = call.secret and site.context().flag("platform_secure_logging", True)
         ask = functools.partial(session.module, call.module, arguments, call.dry or site.checks, is_secret)
         if call.module == "diagnostics":

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from .._base import failed_commands
 from .model import Values
 
 
@@ -65,7 +66,7 @@ class ProgramAnswer(Answer):
     @property
     def cause(self) -> str:
         """Why it has failed."""
-        return self.message.strip() or "non-zero return code"
+        return self.message.strip() or failed_commands.explained("platform-backup", self.values)
 
     @property
     def lacks_command(self) -> bool:

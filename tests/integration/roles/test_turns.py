@@ -28,6 +28,7 @@ print(json.dumps({"verdict": "pass", "margin": 1, "msg": "slow", "failed": given
 """
 STUCK = {"ansible.builtin.fail": {"msg": "no engine"}, "when": "inventory_hostname == 'two'"}
 MAINTAIN = [STUCK, {"ansible.builtin.set_fact": {"host_maintained": {"time": 23}, "host_reboot": {"rebooted": True}}}]
+NO_ENGINE = "The step `Undrain` has failed with exit status 7:\nno engine"
 PLAIN_ACTION = "from ansible.plugins.action.normal import ActionModule\n"
 STAGED = {"state": "changed", "release": "new", "current": "old", "slot": "a", "version": "8.0.4", "proven": [{"set": "s1", "release": "old"}]}
 
@@ -99,7 +100,12 @@ def lost_hosts(home):
     gone = {"ansible.builtin.raw": "true", "vars": NOWHERE}
     roles = role("drained", drain=[{**gone, "register": "drained_drain", "when": "rollout_step == 'drain'"}], undrain=[call("undrain")])
     roles |= role("peer", gate=[call("gate", "gate", fails="{{ rollout_step | default('') == 'gate after' }}") | {"register": "peer_gate"}])
-    roles |= role("stuck", staged={"starts_first": True}, trial=[call("trial", fails=True)], undrain=[{"ansible.builtin.fail": {"msg": "no engine"}}])
+    roles |= role(
+        "stuck",
+        staged={"starts_first": True},
+        trial=[call("trial", fails=True)],
+        undrain=[{"name": "Undrain", "ansible.builtin.shell": "echo no engine; exit 7"}],
+    )
     roles |= role("data", migrate=[{**gone, "when": "migrate_phase == 'expand'"}])
     # Once the plan is made nothing answers there.
     dead = {**NOWHERE, "ansible_connection": "{{ 'ssh' if rollout.plan is defined else 'local' }}"}
@@ -225,7 +231,7 @@ def test_the_progress_of_each_member_is_written(runs):
     [
         ("drained", ["gate before", "undrain"], ["drained on one: It cannot be reached any more."]),
         ("peer", ["gate before", "active new", "gate after"], ["peer on one: slow", "dead cannot be reached, so nothing is rolled back."]),
-        ("stuck", ["active new", "gate after", "trial", "diagnose"], ["stuck on one: slow", "stuck on one may still be drained: no engine"]),
+        ("stuck", ["active new", "gate after", "trial", "diagnose"], ["stuck on one: slow", f"stuck on one may still be drained: {NO_ENGINE}"]),
         ("data", [], ["data: two cannot be reached any more."]),
     ],
 )

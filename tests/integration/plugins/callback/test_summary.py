@@ -73,3 +73,26 @@ def test_a_terminal_gets_a_line_that_is_erased_before_each_message(tmp_path, mon
     assert "Install it (0 s)" in shown and "web: stopping the old release (0 s)" in shown, shown
     assert "From a task (0 s)" in shown, shown
     assert re.sub(r"[^\n]*\r\x1b\[K", "", shown) == "A message\r\n" and "\x1b[KA message" in shown, shown
+
+
+def test_a_failed_command_is_named_with_its_host_and_the_end_of_its_output(tmp_path, monkeypatch):
+    failing = [
+        {"name": "Hold it", "shell": "seq 30; echo password=hunter2; exit 3", "delegate_to": "{{ item }}", "loop": ["b"]},
+        {"name": "Load {{ 'it' }}", "shell": "echo progress; echo no space >&2; exit 4"},
+        {"name": "Be silent", "command": "false"},
+        {"name": "Log in", "shell": "echo hunter2; exit 5", "no_log": True},
+        {"name": "Log all in", "shell": "echo hunter2; exit 5", "no_log": "{{ item > 0 }}", "loop": [1]},
+    ]
+    cause = {"debug": {"msg": "cause: {{ __rollout_cause }}"}}
+    tasks = [{"block": [task], "rescue": [cause]} for task in failing]
+    play = {"hosts": "a", "gather_facts": False, "vars_files": [f"{REPOSITORY}/roles/rollout/vars/main.yml"], "tasks": tasks}
+    monkeypatch.delenv("ANSIBLE_STDOUT_CALLBACK")
+    write_files(tmp_path, {"hosts.json": {"all": {"hosts": {"a": HERE, "b": HERE}}}, "play.yml": [play]})
+    shown = run_playbook(tmp_path, tmp_path / "play.yml")[1]
+    for start, indent in (("failed: a: ", "    "), ("cause: ", "")):
+        assert f"{start}The step `Hold it` has failed on b with exit status 3:\n{indent}22\n" in shown, shown
+        assert f"{indent}30\n{indent}password=<secret>\n" in shown
+        assert f"{start}The step `Load it` has failed with exit status 4:\n{indent}no space\n" in shown
+        assert f"{start}The step `Be silent` has failed with exit status 1, and has printed nothing." in shown
+        assert f"{start}The step `Log in` has failed. Its output is hidden" in shown
+    assert not re.search("non-zero|hunter2|progress", shown), shown
