@@ -64,6 +64,9 @@
           alerting=hostvars[groups['prometheus'] | default(status_hosts, true) | first | default('localhost')],
           repositories=hostvars[status_backup_host].backup_extra_repositories | default([], true),
           former=status_hosts | map('extract', hostvars, ['platform_members', 'former']) | select('defined') | combine,
+          access=dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'people']) | map('default', none))
+                      | rejectattr('1', 'none')),
+          people=dict(status_hosts | zip(status_hosts | map('extract', hostvars, 'platform_people') | map('default', []))),
           backup_problems=hostvars[status_backup_host].platform_members.backup_problems | default([])) }}"
       vars:
         # The first one that has answered makes the backups. A standby has only the results of its last takeover.

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import concurrent.futures
+import itertools
 import typing as t
 
 from corrente import installation
@@ -51,6 +52,20 @@ def holders_of(known: Answers, lock_hosts: t.Sequence[str]) -> list[dict[str, t.
     return found
 
 
+def kept_access(project: Project, known: Answers) -> list[str]:
+    """Who still has access on a host that was off. The inventory is read only if the hosts differ."""
+    access = {host: answer["people"] for host, answer in known.items() if "people" in answer}
+    if all(granted == other for granted, other in itertools.pairwise(access.values())):
+        return []
+    installation.load_ansible()
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import people
+    from corrente.inventory import Inventory
+
+    inventory = Inventory(project, secrets=False)
+    wanted = {host: inventory.value("platform_people", [], host=host) for host in access}
+    return people.kept_access(access, wanted, project.command("deploy"))
+
+
 def evaluate(
     project: Project, answers: Answers, only: list[Tier] | None, lock_hosts: t.Sequence[str] = ()
 ) -> tuple[list[str], list[str]]:
@@ -61,7 +76,7 @@ def evaluate(
     for host in sorted(answers.keys() - known.keys()):
         notes.append(f"The disks and backups of {host} were not checked. {answers[host].message.splitlines()[0]}")
     advice = {"disk": f" {project.command('playbook clean')} removes unused images."}
-    faults = []
+    faults = [] if holders or only else kept_access(project, known)
     for host, answer in known.items():
         for each in answer["conditions"]:
             if only is None or each["kind"] != "backup":

@@ -50,6 +50,16 @@ options:
     description: The data that no application has any more, as M(novacorrente.platform.status) reports them.
     type: dict
     default: {}
+  access:
+    description: By host, the people that M(novacorrente.platform.status) reports. Access that a host should have removed is a fault.
+    type: dict
+    default: {}
+    version_added: 0.6.0
+  people:
+    description: By host, the value of C(platform_people).
+    type: dict
+    default: {}
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""
@@ -77,7 +87,7 @@ _value:
       type: list
       elements: dict
     warnings:
-      description: What is wrong with the backups and the alert channels. It does not change C(ok).
+      description: What is wrong with the backups and the alert channels, which does not change C(ok), and access that a host should have removed.
       type: list
       elements: str
     text:
@@ -92,6 +102,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.people import kept_access
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import channels
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
 
@@ -112,6 +123,8 @@ def status_report(
     backup_problems: t.Sequence[str] = (),
     alerting: Values | None = None,
     former: left_data.Former | None = None,
+    access: t.Mapping[str, Values] | None = None,
+    people: t.Mapping[str, t.Sequence[Values]] | None = None,
 ) -> dict[str, t.Any]:
     clusters = {tier: clusters_of(tier, gates.get(tier) or {"msg": "no member of it could be asked"}) for tier in wanted}
     members = [
@@ -126,6 +139,8 @@ def status_report(
         warnings.append(f"{warning} {place.FIX}")
     if alerting is not None and (warning := channels.warning_of(alerting, "prometheus" in alerting["group_names"])):
         warnings.append(warning)
+    if kept := kept_access(access or {}, people or {}, "`corrente deploy`"):
+        warnings, ok = [*kept, *warnings], False
     text = text_of(members, tiers, warnings, ok)
     return {"ok": ok, "tiers": tiers, "members": members, "warnings": warnings, "text": text}
 

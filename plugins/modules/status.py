@@ -95,6 +95,11 @@ former:
   description: By the name under which they are stored, the data that no application has any more.
   returned: success
   type: dict
+people:
+  description: By name, the role and the public keys of each person who can log in.
+  returned: success
+  type: dict
+  version_added: 0.6.0
 backup_problems:
   description: What went wrong in the last backup of each tier, or when its copy in S3 was pruned.
   returned: success
@@ -116,7 +121,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import conditions, missed, serving
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import access, conditions, missed, serving
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
@@ -153,7 +158,7 @@ def main() -> t.NoReturn:
         list(tiers.values())[-1]["faults"] += [each.text for each in conditions.of_host(module.params["root"], 0)]
     directory = module.params["backups"]
     problems = backup_problems(directory, module.params["backup_tiers"])
-    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems, former=former())
+    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems, former=former(), people=access.granted())
 
 
 def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:

@@ -8,7 +8,7 @@ import pathlib
 
 from ...plugins.module_utils._base import certificate_series
 from ...plugins.module_utils._base.files import Json, read_json
-from ...plugins.module_utils._host import conditions, missed, platform_lock
+from ...plugins.module_utils._host import access, conditions, missed, platform_lock
 from ...plugins.module_utils._host.deployments import Deployments
 from ...plugins.module_utils._release.on_disk import Releases
 
@@ -23,6 +23,7 @@ def problems(backup_place: int) -> Json:
         "conditions": list(map(dataclasses.asdict, conditions.of_host(root(), backup_place))),
         "switching": sorted(file.parent.name for file in pathlib.Path(root()).glob("*/switching")),
         "holder": platform_lock.live_holder(root()),
+        "people": access.granted(),
     }
 
 

@@ -54,3 +54,30 @@ def people_accounts(given: Values, service: str) -> dict[str, list[Account]]:
             users[login_of(person["name"])] = {"state": "present", password_key: password, **keys_of(person["role"])}
     listed = [{name_key: login, **users[login]} for login in sorted(users)]
     return {"users": listed, "present": [user for user in listed if user["state"] == "present"], "policies": [S3_READ] if users and service == "s3" else []}
+
+
+def excess_of(has: Values, allowed: Values | None) -> str:
+    """What a person has on a host beyond what is ``allowed``, in words. Both have a role and keys."""
+    ranks = (VIEWER, DEPLOYER, ADMIN)
+    if allowed is None:
+        return f"access as {has['role']}"
+    if ranks.index(has["role"]) > ranks.index(allowed["role"]):
+        return f"the role {has['role']}"
+    keys = {line.strip() for key in allowed["keys"] for line in key.splitlines()}
+    return "a key that was removed" if {key.strip() for key in has["keys"]} - keys else ""
+
+
+def kept_access(access: t.Mapping[str, Values], people: t.Mapping[str, t.Sequence[Values]], deploy: str) -> list[str]:
+    """A sentence for each person who has lost access, but not on a host that has missed that deployment.
+
+    By host, ``access`` has what it grants, and ``people`` its platform_people. What all hosts grant alike is no fault:
+    then this checkout is behind, or its edit is not deployed yet. ``deploy`` is the command that helps.
+    """
+    found = []
+    for host, granted in access.items():
+        wanted = {person["name"]: person for person in people[host] if person.get("state") != "absent"}
+        for name, has in granted.items():
+            excess = excess_of(has, wanted.get(name))
+            if excess and any(excess_of(has, other.get(name)) for other in access.values()):
+                found.append(f"{host}: {name} still has {excess}, because the host has missed a deployment. {deploy} removes it.")
+    return found

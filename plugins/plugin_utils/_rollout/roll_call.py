@@ -18,7 +18,8 @@ COMMAND = "tr -d '\\n' </etc/platform-watch/healer.json 2>/dev/null; echo"
 NOT_OFF = ("permission denied", "authentication", "host key", "identification has changed", "resolve", "sudo")
 OFF = (
     "{host} does not answer, so this run goes on without it. If one of its applications changes meanwhile, that "
-    "member stays stopped after the host's return, until the next deployment."
+    "member stays stopped after the host's return, until the next deployment. A person who is removed meanwhile keeps "
+    "access to it until then. Run `corrente deploy` when it is back."
 )
 
 

@@ -29,3 +29,13 @@
     reactions:
       - paths: [^/etc/ssh/sshd_config\.d/]
         command: [/bin/sh, -c, "/usr/sbin/sshd -t && systemctl try-reload-or-restart {{ __host_ssh_service }}.service"]
+  register: __host_people_files
+
+- name: Warn of the hosts that keep the former access
+  ansible.builtin.debug:
+    msg: >-
+      WARNING: {{ lookup('novacorrente.platform.hosts', 'off') | join(', ') }} is off, and has missed this change of platform_people.
+      A person, role or key that you have removed keeps its access there. Run `corrente deploy` as soon as the host is back.
+  when:
+    - __host_people_files is changed
+    - lookup('novacorrente.platform.hosts', 'off') | length > 0
