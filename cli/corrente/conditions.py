@@ -4,6 +4,8 @@
 from __future__ import annotations
 
 import concurrent.futures
+import itertools
+import shlex
 import typing as t
 
 from corrente import installation
@@ -51,6 +53,36 @@ def holders_of(known: Answers, lock_hosts: t.Sequence[str]) -> list[dict[str, t.
     return found
 
 
+def kept_access(project: Project, known: Answers) -> list[str]:
+    """Who still has access on a host that was off. The inventory is read only if the hosts differ."""
+    access = {host: answer["people"] for host, answer in known.items() if "people" in answer}
+    if all(granted == other for granted, other in itertools.pairwise(access.values())):
+        return []
+    installation.load_ansible()
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import people
+    from corrente.inventory import Inventory
+
+    inventory = Inventory(project, secrets=False)
+    wanted = {host: inventory.value("platform_people", [], host=host) for host in access}
+    return people.kept_access(access, wanted, project.command("deploy"))
+
+
+def out_of_line(project: Project, known: Answers, only: list[Tier] | None) -> list[str]:
+    """Returns how the hosts differ from the record of what should run, and the command that helps."""
+    reports = {host: answer["compared"] for host, answer in known.items() if answer.get("compared")}
+    generations = {report["desired"].get("generation") for report in reports.values()}
+    if len(generations) <= 1 and all(report["in_line"] for report in reports.values()):
+        return []
+    installation.load_ansible()
+    from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
+
+    actions = reconcile.from_reports(reports)
+    if only is not None:
+        names = {tier.name for tier in only}
+        actions = [each for each in actions if each.name in names or each.kind == reconcile.FINISH]
+    return reconcile.in_words(actions, lambda words: project.command(shlex.join(words)).strip("`"))
+
+
 def evaluate(
     project: Project, answers: Answers, only: list[Tier] | None, lock_hosts: t.Sequence[str] = ()
 ) -> tuple[list[str], list[str]]:
@@ -61,15 +93,18 @@ def evaluate(
     for host in sorted(answers.keys() - known.keys()):
         notes.append(f"The disks and backups of {host} were not checked. {answers[host].message.splitlines()[0]}")
     advice = {"disk": f" {project.command('playbook clean')} removes unused images."}
-    faults = []
+    faults = [] if holders or only else kept_access(project, known)
+    differences = [] if holders else out_of_line(project, known, only)
     for host, answer in known.items():
         for each in answer["conditions"]:
             if only is None or each["kind"] != "backup":
                 faults.append(f"{host}: {each['text']}{advice.get(each['kind'], '')}")
-        for tier in () if holders else answer["switching"]:
+        # The record has the applications, and knows which command finishes their switch.
+        recorded = answer.get("compared", {}).get("desired", {}).get("apps", {})
+        for tier in () if holders else [tier for tier in answer["switching"] if tier not in recorded]:
             if only is None or tier in (each.name for each in only):
                 ways = f"{project.command('deploy')} finishes it, and {project.command(f'rollback {tier}')} undoes it."
                 faults.append(
                     f"{host}: A rollout has ended during the switch of {tier}, so two releases may run. {ways}"
                 )
-    return list(map(printable, faults)), list(map(printable, notes))
+    return list(map(printable, faults + differences)), list(map(printable, notes))

@@ -100,6 +100,11 @@ former:
   description: By the name under which they are stored, the data that no application has any more.
   returned: success
   type: dict
+people:
+  description: By name, the role and the public keys of each person who can log in.
+  returned: success
+  type: dict
+  version_added: 0.6.0
 backup_problems:
   description: What went wrong in the last backup of each tier, or when its copy in S3 was pruned.
   returned: success
@@ -122,7 +127,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base import
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import observation, stored
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import conditions, serving
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import access, conditions, serving
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
@@ -160,7 +165,8 @@ def main() -> t.NoReturn:
     directory = module.params["backups"]
     problems = backup_problems(directory, module.params["backup_tiers"])
     found = {"tiers": tiers, "backups": backups(directory), "backup_problems": problems, "former": former()}
-    module.exit_json(changed=False, **found, compared=observation.for_status(module.params["root"]))
+    compared = observation.for_status(module.params["root"])
+    module.exit_json(changed=False, **found, people=access.granted(), compared=compared)
 
 
 def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:

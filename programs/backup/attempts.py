@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record of restores that have begun and not ended, in restoring.json, and of their checks, in checked.json."""
+"""The record of restores that have begun and not ended, in restoring.json, with checked.json and undo.json."""
 
 from __future__ import annotations
 
@@ -15,12 +15,14 @@ from .restore import Found
 
 REPEATED = 86400.0  # seconds for which a restore that was interrupted is taken up where somebody asks for the newest backup
 CHECKED = 3600.0  # seconds for which a restore of the newest backup takes the one that its check has taken
+KEPT_UNDOS = 5
 
 
 class Attempt:
     """Which backups a restore has chosen. A newer one may be its safety copy, or of what it has half replaced, so a repeated restore takes the same."""
 
-    def __init__(self, settings: Settings, only: str, named: bool) -> None:
+    def __init__(self, settings: Settings, only: str, named: bool, name: str = "") -> None:
+        """``name`` is that of the run which first tried this restore."""
         self.file = settings.directory / "restoring.json"
         self.asked: Json = {"only": only, "named": named}
         self.settings = settings
@@ -32,12 +34,33 @@ class Attempt:
         self.chosen: Json = {}
         self.checks_file = settings.directory / "checked.json"
         self.checks = read(self.checks_file) or {}
+        # It outlasts the restore, since the controller may be killed before it learns that the restore has ended.
+        self.name, self.undo_file = name, settings.directory / "undo.json"
+        records = [read(self.undo_file) or {}, *peers.versions(settings, self.undo_file)] if name else []
+        self.undo: Json = {tier: one for record in records for tier, one in record.get(name, {}).items()}
+
+    def first_undo(self, tier: str, undo_to: int | None, moment: float) -> int | None:
+        """Returns the undo of the first run that began to replace a store. Later safety copies lack its writes."""
+        self.undo.setdefault(tier, {"undo_to": undo_to, "moment": moment, **self.asked})
+        self.save_undo()
+        return t.cast(int | None, self.undo[tier]["undo_to"])
+
+    def forget_undo(self, tier: str) -> None:
+        self.undo.pop(tier, None)
+        self.save_undo()
+
+    def save_undo(self) -> None:
+        if self.name:
+            known = {**(read(self.undo_file) or {}), self.name: self.undo}
+            write(self.undo_file, json.dumps(dict(sorted(known.items())[-KEPT_UNDOS:])))
 
     def moment_of_newest(self, tier: str, recovers: bool) -> float | None:
         """The end of the backup that was the newest when this restore began; None if it begins now. Raises Failure."""
         if recovers and not self.is_partial(tier):
             return None
         only, check = self.asked["only"], self.checks.get(tier)
+        if tier in self.undo and tier not in self.before:
+            return repeated(tier, {tier: {**self.undo[tier], "time": self.undo[tier]["moment"]}}, only)
         if tier not in self.before and check and check["only"] == only and abs(time.time() - check["time"]) < CHECKED:
             return float(check["moment"])
         return repeated(tier, self.before, only)

@@ -43,6 +43,13 @@ def replace(settings: Settings, tier: str, one: Restored, login: Json, only: str
 
 
 def safety_copy(settings: Settings, tier: str) -> None:
+    system = system_of(settings, tier)
+    if getattr(system, "REPLAYS", False) and hasattr(system, "present"):
+        # The undo names a whole second, so the log has to reach the one after the last write.
+        time.sleep(1)
+        # The backup says what is wrong with a store that does not answer.
+        with contextlib.suppress(Exception):
+            system.present(settings.tiers[tier], settings.ca_file)
     state = back_up(settings, tier)
     if not state["kept"]:
         raise Failure("NO_SAFETY", f"Nothing was changed in {tier}. What would be replaced could not be backed up first: {state['problem']}. {WITHOUT}")
@@ -149,6 +156,7 @@ def into_place(
     safety: bool,
     recovers: bool = False,
     accept_damage: bool = False,
+    name: str = "",
 ) -> Json:
     """Replace the platform's data by the backup's, unless the restored data are damaged. `safety` backs up first what is there."""
     refuse_options(settings, tiers, only)
@@ -156,7 +164,7 @@ def into_place(
         context = {"recovery": recovers, "began": time.time()}
         skipped = begin_recovery(settings, tiers) if recovers else {}
         tiers = [tier for tier in tiers if tier not in skipped]
-        attempt = Attempt(settings, only, moment is not None)
+        attempt = Attempt(settings, only, moment is not None, "" if recovers else name)
         if recovers:
             # The newest backup of these is good, whatever became of an earlier restore.
             attempt.complete([tier for tier in tiers if not attempt.is_partial(tier)])
@@ -177,17 +185,20 @@ def into_place(
             raise exc.with_advice(advice) from None
         attempt.choose(found)
         for number, (tier, one) in enumerate(restored.items()):
-            one.report["wrong"] = damage_of(one, "")
+            one.report["wrong"], is_first = damage_of(one, ""), tier not in attempt.undo
             try:
                 # Without a log, what was written since the first copy would be in no backup.
                 if safety and not getattr(system_of(settings, tier), "REPLAYS", True):
                     safety_copy(settings, tier)
                 add_undo(settings, tier, one.report, safety)
+                one.report["undo_to"] = attempt.first_undo(tier, one.report["undo_to"], found[tier][0][0][1].end)
                 if not is_atomic(settings, tier):
                     attempt.begin_replacing(tier)
                 replace(settings, tier, one, logins[tier], only, context)
                 one.report["replaced"] = time.time()
             except Failure as exc:
+                if exc.code in UNCHANGED and is_first:
+                    attempt.forget_undo(tier)
                 if exc.code in UNCHANGED:
                     attempt.withdraw(tiers[number:])
                     raise exc.with_advice(advice) from None

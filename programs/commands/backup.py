@@ -202,7 +202,9 @@ def main(arguments: t.Sequence[str]) -> int:
     else:
         if not given.into_place:
             raise Failure("UNSURE", "This replaces data of the platform: say --into-place. `platform-backup beside` restores beside it.")
-        answer = into_place(settings, tiers, given.to, json.load(sys.stdin), given.only, not given.no_safety_copy, given.recovery, given.accept_damage)
+        options = not given.no_safety_copy, given.recovery, given.accept_damage
+        attempt = os.environ.get("PLATFORM_BACKUP_ATTEMPT", "")
+        answer = into_place(settings, tiers, given.to, json.load(sys.stdin), given.only, *options, attempt)
     peers.publish(settings)
     # A variable, because a host that still has an older version would refuse an option.
     if given.command == "restore" and os.environ.get("PLATFORM_BACKUP_OUTPUT") == "text":

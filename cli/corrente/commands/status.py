@@ -115,7 +115,7 @@ def show_full(project: Project, as_json: bool) -> None:
 @click.option("--full", is_flag=True, help="Run status.yml, which also checks clusters, certificates and backups.")
 @pass_project
 def status_command(project: Project, name: str | None, as_json: bool, full: bool) -> None:
-    """Show the containers of each member, and full disks, failing backups and interrupted rollouts.
+    """Show the containers of each member, full disks, failing backups, and what differs from what should run.
 
     An application on hosts is healthy only if its routes answer without a server error. The exit status is 0 only if
     all members are healthy and there is no such problem.
@@ -152,7 +152,9 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
             click.echo(f"No application has {line} any more. {project.command('status --full')} says what to do.")
     if faulty:
         advice = f"Read {project.command(f'logs {faulty[0]}')}. {project.command('deploy')} starts what is missing."
-        causes = [f"{member.host}: {problem}" for member in members for problem in member.problems]
+        # The comparison with the record knows why a member is behind, and which command helps.
+        explained = [member for member in members if not (faults and "behind" in member.state)]
+        causes = [f"{member.host}: {problem}" for member in explained for problem in member.problems]
         raise Failure(f"Not healthy: {', '.join(faulty)}.", "\n".join([*causes, *([*problems, *faults] or [advice])]))
     if faults:
         raise Failure("\n".join(faults))

@@ -66,8 +66,8 @@ def settings_of(site: Site, app: str) -> list[dict[str, t.Any]]:
     return []
 
 
-def roll_back(children: Children, app: str, to: str) -> list[dict[str, t.Any]]:
-    """Returns what settings_of does."""
+def roll_back(children: Children, app: str, to: str) -> tuple[list[dict[str, t.Any]], Failure | None]:
+    """Returns what settings_of does, and what is left to do after the rollback. Raises Failure if that has failed."""
     with one_tier(children, app) as driver:
         site = driver.site
         with contextlib.closing(driver.probe):
@@ -78,8 +78,14 @@ def roll_back(children: Children, app: str, to: str) -> list[dict[str, t.Any]]:
             for host in hosts_off.acting(site.inventory.groups.get("backup", [])):
                 site.session(host)
             driver.run(driver.engine.roll_back(to))
-        ending.end(driver, "", "Rolled back")
-        return settings_of(site, app) if app in children.inventory.applications() else []
+        left = None
+        try:
+            ending.end(driver, "", "Rolled back")
+        except Failure as failure:
+            if app not in site.run.record.announced or site.run.desired.apps[app].set != site.run.good_set(app):
+                raise
+            left = failure
+        return settings_of(site, app) if app in children.inventory.applications() else [], left
 
 
 def plan(children: Children, app: str) -> Plan:

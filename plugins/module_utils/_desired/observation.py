@@ -13,7 +13,7 @@ from .._base import docker
 from .._base.files import Json
 from .._release.model import LABEL_TIER, Container, Seen, Wanted, faults, parse_containers
 from .._release.on_disk import Releases
-from . import holds, stored
+from . import holds, reconcile, stored
 from .model import Desired, Host, Member
 
 
@@ -51,11 +51,17 @@ def history_of(root: str, name: str) -> Json:
 
 
 def for_status(root: str) -> Json:
-    """Returns this host's copy of the record, and what is observed. Empty if the engine does not answer."""
+    """Returns this host's copy of the record, and what is observed. Empty if the engine does not answer.
+
+    If all hosts have the same generation and are `in_line`, there is nothing to compare between them.
+    """
     copy = stored.read(root)
-    # Another host's copy may be newer, and have more applications.
-    apps = os.listdir(root) if os.path.isdir(root) else []
+    desired = Desired.of(copy)
     try:
-        return {"desired": copy, "observed": dataclasses.asdict(observe(root, Desired.of(copy), apps))}
+        # Another host's copy may be newer, and have more applications.
+        seen = observe(root, desired, os.listdir(root) if os.path.isdir(root) else [])
     except docker.EngineError:
         return {}
+    is_plain = all(app.current and not app.current.pending and not app.coming for app in desired.apps.values())
+    in_line = is_plain and not reconcile.reconcile(desired, {stored.host_name(root): seen})
+    return {"desired": copy, "observed": dataclasses.asdict(seen), "in_line": in_line}

@@ -101,7 +101,8 @@ def of_members(name: str, app: App, hosts: t.Mapping[str, Host]) -> list[Action]
 
 def of_holds(desired: Desired, host: str, seen: Host, closes: bool = False) -> list[Action]:
     """Only the run that begins a hold ``closes`` in its first phase, so one that died there closes nothing later."""
-    found, kept = [], set()
+    found: list[Action] = []
+    kept: set[str] = set()
     for each in desired.operations:
         if each.phase != OPENING:
             kept.update(each.apps, each.pages)
@@ -127,7 +128,8 @@ def is_unfinished(operation: Operation, hosts: t.Mapping[str, Host]) -> bool:
 
 def reconcile(desired: Desired, hosts: t.Mapping[str, Host]) -> list[Action]:
     """Returns what is left to do on the ``hosts`` that answer, in the order in which it has to be done."""
-    found, waiting = [], set()
+    found: list[Action] = []
+    waiting: set[str] = set()
     for each in desired.operations:
         if is_unfinished(each, hosts):
             waiting.update(each.apps, each.pages, each.derived)
@@ -159,6 +161,20 @@ def sentences(actions: t.Iterable[Action]) -> list[str]:
     return found
 
 
+def in_words(actions: t.Sequence[Action], command: t.Callable[[t.Sequence[str]], str]) -> list[str]:
+    """Returns what is wrong, and then what helps. ``command`` makes a command of `corrente` from its words."""
+    commands = ", and then ".join(f"`{command(words)}`" for words in advice(actions))
+    return [*sentences(actions), f"To fix that, run {commands}."] if actions else []
+
+
 def advice(actions: t.Iterable[Action]) -> list[tuple[str, ...]]:
     """Returns the commands that help, in their order."""
     return list(dict.fromkeys(action.command for action in actions))
+
+
+def from_reports(reports: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[Action]:
+    """Returns what is left to do, from each host's answer to `status`. The newest copy of the record counts."""
+    known = {host: report for host, report in reports.items() if report}
+    copies = [Desired.of(report["desired"]) for report in known.values()]
+    desired = max(copies, key=lambda each: each.generation, default=Desired())
+    return reconcile(desired, {host: Host.of(report["observed"]) for host, report in known.items()})

@@ -39,7 +39,8 @@ def read(root: str) -> Json:
 
 
 def newest(*copies: t.Mapping[str, t.Any]) -> Json:
-    return dict(max(copies, key=lambda copy: copy.get("generation", 0)))
+    found = max(copies, key=lambda copy: copy.get("generation", 0))
+    return dict(found)
 
 
 def store(root: str, copy: t.Mapping[str, t.Any]) -> bool:

@@ -17,7 +17,7 @@ from ...module_utils._desired import reconcile
 from ...module_utils._desired.model import CLOSING, REPLACING, ROLLBACK, Operation
 from .._backup import holds
 from .._backup.sharing import Group
-from . import intent, operations, points, rollback, with_data
+from . import intent, operations, points, with_data
 from .answers import Answer
 from .calls import Call
 from .data_work import DataWork
@@ -180,8 +180,7 @@ class DataRollback(DataWork):
     def request(self, do: str, choice: Choice, first: str, resumes: bool = False) -> Flow[Answer]:
         """Has the backup host work on the chosen point. What it sets aside gets the name of the ``first`` run."""
         yield self.end_drills()
-        group, apps = self.sharing[self.app], rollback.histories(self.reported, self.run.desired)
-        sets = {name: app.set for name, app in apps.items() if app.set}
+        group, sets = self.sharing[self.app], with_data.sets_now(self.reported, self.run.desired)
         aside = Point(name=self.name, apps=group["apps"], data=group["data"], sets=sets, coming={})
         # After an attempt of format version 5, only the backup host knows the first run.
         if first != self.name or not resumes:

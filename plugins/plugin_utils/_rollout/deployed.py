@@ -134,7 +134,7 @@ class Deployed:
         # They cannot be staged. One that has got another name is among them, since its image has the old one.
         unbuilt = [name for name in plan["tiers"] if name in apps and apps[name]["build"] and not apps[name]["image"]]
         if not empty and not unbuilt and not apps.keys() & changing:
-            return found
+            return []
         wanted = {name: self.applications.wanted(name, None) for name in apps}
         found = [self.not_built(name, wanted) for name in unbuilt]
         asked = {*self.option("leave_data"), *self.held, *filter(self.is_resumed, apps)}

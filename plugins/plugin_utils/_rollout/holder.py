@@ -10,19 +10,25 @@ from __future__ import annotations
 
 import contextlib
 import getpass
+import hashlib
 import os
 import pathlib
 import platform
+import re
 import secrets
 import time
 import typing as t
 
 from ...module_utils._base.processes import started
 from .._base.git import git
+from .._base.inventory import run_directory
 
 # The process that has waited for the lock, and holds it for the playbooks that it starts.
 HELD_BY = "PLATFORM_LOCK_HELD_BY"
+# The directory in which that process and those playbooks note that they hold it.
+NOTED_IN = "PLATFORM_LOCK_NOTED_IN"
 PROC = pathlib.Path("/proc")
+COLLECTION = pathlib.Path(__file__).resolve().parents[3]
 MACHINE_ID = pathlib.Path("/etc/machine-id")
 
 
@@ -79,15 +85,36 @@ def name(variables: t.Mapping[str, t.Any]) -> str:
     return str(given or git(".", "config", "user.name").strip() or person()["user"])
 
 
+def version() -> str:
+    """The collection's version. A checkout has it in galaxy.yml, and an installed collection in MANIFEST.json."""
+    for file in (COLLECTION / "galaxy.yml", COLLECTION / "MANIFEST.json"):
+        text = file.read_text("utf-8") if file.exists() else ""
+        if found := re.search(r'(?:^version|"version"): "?([^"\s]+)', text, re.MULTILINE):
+            return found[1]
+    return ""
+
+
 def described(pid: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """The option `holder` of the module rollout_lock."""
     pid = int(os.environ.get(HELD_BY) or pid)
     process = {"machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
-    return {**person(), "person": name(variables), **process}
+    return {**person(), "person": name(variables), "version": version(), **process}
 
 
 def new_run() -> str:
     return f"{time.strftime('%Y%m%dT%H%M%S', time.gmtime())}-{secrets.token_hex(2)}"
+
+
+def notes_directory() -> str:
+    return os.environ.get(NOTED_IN) or run_directory()
+
+
+def note_of(run: str) -> pathlib.Path:
+    """The file that exists from the moment at which a run has the lock until it gives the lock up itself.
+
+    The heartbeat is in another process than the release. The lock hosts refuse it alike after a release and a takeover.
+    """
+    return pathlib.Path(notes_directory(), f"lock-{hashlib.sha256(run.encode()).hexdigest()[:16]}")
 
 
 def ask_for_lock(

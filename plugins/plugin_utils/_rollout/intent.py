@@ -77,8 +77,8 @@ def planned_releases(run: Run, tier: str) -> dict[str, str]:
     """Returns by host what each member that takes part is to run."""
     planned, found = run.plan["tiers"][tier], {}
     for host in run.answering(tier):
-        staged = run.staged(tier, host)
-        found[host] = staged.get("release" if host in (*planned["new"], *planned["roll"]) else "current") or ""
+        staged, changes = run.staged(tier, host), host in (*planned["new"], *planned["roll"])
+        found[host] = (staged.get("release") if changes else staged.get("current")) or ""
     return {host: release for host, release in found.items() if release}
 
 
@@ -126,10 +126,8 @@ def announce(desired: Desired, run: Run) -> None:
         if not is_recorded(run.catalog[tier]) or is_left_alone or not planned_releases(run, tier):
             continue
         app = desired.apps.setdefault(tier, App())
-        if run.back_to:
-            coming = copy.deepcopy(app.named(run.back_sets.get(tier, "")))
-        else:
-            coming = deployed_set(run, tier, app)
+        kept = copy.deepcopy(app.named(run.back_sets.get(tier, "")))
+        coming = kept if run.back_to else deployed_set(run, tier, app)
         app.returning_to = coming.name if coming and run.back_to and coming.name != app.set else ""
         if coming and coming != app.current:
             app.coming = [coming, *(each for each in app.coming if each.releases != coming.releases)]
@@ -144,9 +142,9 @@ def withdrawn_again(run: Run, tier: str, origin: str) -> ReleaseSet | None:
         return None
     releases, image = planned_releases(run, tier), planned_images(run, tier)[:1]
     for each in app.sets:
-        if each.withdrawn and each.withdrawn_by not in ("", origin) and each.name > app.set:
-            if agrees(each, releases) or image == each.images[:1] != app.current.images[:1]:
-                return each
+        is_unseen = each.withdrawn and each.withdrawn_by not in ("", origin) and each.name > app.set
+        if is_unseen and (agrees(each, releases) or image == each.images[:1] != app.current.images[:1]):
+            return each
     return None
 
 

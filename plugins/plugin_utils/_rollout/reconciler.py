@@ -22,7 +22,7 @@ from .calls import Call
 from .flows import Flow, Together
 from .model import Values
 from .parallel import Round
-from .state import DONE, LOST, RECORD, REBUILT, Run
+from .state import DONE, LOST, REBUILT, RECORD, Run
 
 # A recovery holds applications on purpose until its end.
 HOLDING = (reconcile.FINISH, reconcile.RESUME, reconcile.OPEN)
@@ -208,5 +208,4 @@ class Reconciler:
                 left.append(action)
         if left:
             record.advice = [list(words) for words in reconcile.advice(left)]
-            commands = ", and then ".join(f"`{self.command(words)}`" for words in record.advice)
-            record.problems += [*reconcile.sentences(left), f"To fix that, run {commands}."]
+            record.problems += reconcile.in_words(left, self.command)

@@ -61,8 +61,8 @@ def previous(apps: Histories, reported: Reported) -> Target:
     """Returns the target of an unfinished rollback, or else the newest sets that differ from what runs."""
     if returning := [app.returning_to for app in apps.values() if app.returning_to]:
         name = max(returning)
-        sets = {tier: app.as_of(app.returning_to or min(name, app.set)) for tier, app in apps.items()}
-        return Target(name, {tier: one for tier, one in sets.items() if one})
+        resumed = {tier: app.named(app.returning_to) or good_as_of(app, name) for tier, app in apps.items()}
+        return Target(name, {tier: one for tier, one in resumed.items() if one})
     newest = max((app.set for app in apps.values()), default="")
     if any(app.current and is_unfinished(app, answering(reported[tier])) for tier, app in apps.items()):
         return Target(newest, {tier: app.current for tier, app in apps.items() if app.current})

@@ -45,6 +45,11 @@ def set_at(point: Point, name: str, app: App) -> ReleaseSet | None:
     return found
 
 
+def sets_now(reported: Reported, desired: Desired) -> dict[str, str]:
+    """Returns by application the set that has written the present data, whatever a host that was off believes."""
+    return {name: app.set for name, app in rollback.histories(reported, desired).items() if app.set}
+
+
 def listed(points: t.Iterable[Point]) -> str:
     return ", ".join([each["name"] for each in points if not each["problems"]][:SHOWN]) or "none"
 
@@ -60,11 +65,9 @@ def attempts(points: t.Sequence[Point]) -> list[Point]:
     """Returns the points of the attempts at the last release, the newest first."""
     last, found = points[0], []
     for each in points:
-        if "first" in last:
-            is_same = each["name"] >= last["first"]
-        else:
-            # Format version 5 does not name the first attempt.
-            is_same = (each["sets"], each["coming"]) == (last["sets"], last["coming"])
+        # Format version 5 does not name the first attempt.
+        is_repeated = (each["sets"], each["coming"]) == (last["sets"], last["coming"])
+        is_same = each["name"] >= last["first"] if "first" in last else is_repeated
         if not is_same or "undo" in each or last["time"] - each["time"] >= KEPT_DAYS * DAY:
             break
         found.append(each)

@@ -79,24 +79,17 @@
   ansible.builtin.command:
     argv: "{{ ['docker', 'start'] + __neo4j_appliers.stdout_lines }}"
   changed_when: true
+  when: __neo4j_appliers.stdout_lines | length > 0
 
 - name: Wait until it has caught up
   ansible.builtin.include_tasks: rebuild_look.yml
   vars:
     __neo4j_member: "{{ inventory_hostname }}"
     __neo4j_tries: "{{ neo4j_rebuild_tries | default(720) }}"
+  when: __neo4j_only_empties is not defined
 
 - name: Compare it with the others
   ansible.builtin.include_tasks: rebuild_compare.yml
-  when: __neo4j_compare
-
-- name: Stop where they differ
-  ansible.builtin.assert:
-    that: __neo4j_digests.results | map(attribute='stdout') | map('from_json') | unique | length == 1
-    fail_msg: >-
-      {{ ([inventory_hostname] + __neo4j_others) | join(', ') }} differ at the same number:
-      {{ __neo4j_digests.results | map(attribute='stdout') | join(', ') }}. One of them is damaged. The data from before is kept in {{ __neo4j_aside }}.
-    quiet: true
   when: __neo4j_compare
 
 - name: Remove the data from before, and the dump
@@ -104,3 +97,9 @@
     path: "{{ item }}"
     state: absent
   loop: ["{{ __neo4j_aside }}", "{{ __neo4j_dump }}"]
+  register: __neo4j_removed
+
+- name: Notice a host that was lost meanwhile
+  ansible.builtin.fail:
+    msg: The host cannot be reached any more. The first deployment after its return rebuilds the graph.
+  when: __neo4j_only_empties is defined and __neo4j_removed is unreachable

@@ -36,9 +36,4 @@
       ansible.builtin.command:
         argv: "{{ ['docker', 'start'] + __neo4j_appliers.stdout_lines }}"
       changed_when: true
-
-    - name: Wait until the graph has caught up
-      ansible.builtin.include_tasks: rebuild_look.yml
-      vars:
-        __neo4j_member: "{{ inventory_hostname }}"
-        __neo4j_tries: "{{ neo4j_rebuild_tries | default(720) }}"
+      when: __neo4j_appliers.stdout_lines | length > 0

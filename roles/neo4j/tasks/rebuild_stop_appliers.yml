@@ -1,14 +1,15 @@
 ---
 # Stops the appliers of this host before its graph is emptied. `docker start` with __neo4j_appliers.stdout_lines starts them again.
+# After a restore, the run itself starts the appliers that it has held, in the release that fits the data.
 - name: Find the appliers of the member
-  ansible.builtin.command: "{{ __neo4j_find_appliers }} --all"
+  ansible.builtin.command: "{{ __neo4j_find_appliers }} {{ '' if __neo4j_only_empties is defined else '--all' }}"
   register: __neo4j_appliers
   changed_when: false
 
 # A restore continues after a lost connection, to reach its end.
 - name: Require an applier, which fills the graph again
   ansible.builtin.assert:
-    that: __neo4j_appliers.stdout_lines | default([]) | length > 0
+    that: __neo4j_appliers is reachable and (__neo4j_only_empties is defined or __neo4j_appliers.stdout_lines | length > 0)
     fail_msg: >-
       {{ 'The host cannot be reached' if __neo4j_appliers is unreachable else 'The host has no applier: run site.yml' }}.
       The graph was not changed. Rebuild it afterwards.
@@ -19,6 +20,7 @@
     argv: "{{ ['docker', 'stop'] + __neo4j_appliers.stdout_lines }}"
   register: __neo4j_stopped
   changed_when: true
+  when: __neo4j_appliers.stdout_lines | length > 0
 
 - name: Notice a host that cannot be reached
   ansible.builtin.fail:
