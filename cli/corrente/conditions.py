@@ -9,6 +9,7 @@ import shlex
 import typing as t
 
 from corrente import installation
+from corrente.cache import layout_of
 from corrente.errors import Failure
 from corrente.layout import Layout, Tier
 from corrente.project import Project
@@ -76,7 +77,7 @@ def out_of_line(project: Project, known: Answers, only: list[Tier] | None) -> li
     installation.load_ansible()
     from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
 
-    actions = reconcile.from_reports(reports)
+    actions = reconcile.from_reports(reports, {name: tier.hosts for name, tier in layout_of(project).tiers.items()})
     if only is not None:
         names = {tier.name for tier in only}
         actions = [each for each in actions if each.name in names or each.kind == reconcile.FINISH]

@@ -132,7 +132,7 @@ def status_report(
     former: left_data.Former | None = None,
     access: t.Mapping[str, Values] | None = None,
     people: t.Mapping[str, t.Sequence[Values]] | None = None,
-    compared: t.Mapping[str, Values] | None = None,
+    compared: t.Mapping[str, dict[str, t.Any]] | None = None,
 ) -> dict[str, t.Any]:
     clusters = {tier: clusters_of(tier, gates.get(tier) or {"msg": "no member of it could be asked"}) for tier in wanted}
     members = [
@@ -149,7 +149,7 @@ def status_report(
         warnings.append(warning)
     if kept := kept_access(access or {}, people or {}, "`corrente deploy`"):
         warnings, ok = [*kept, *warnings], False
-    if actions := reconcile.from_reports(compared or {}):
+    if actions := reconcile.from_reports(compared or {}, wanted):
         warnings, ok = [*reconcile.in_words(actions, lambda words: shlex.join(["corrente", *words])), *warnings], False
     text = text_of(members, tiers, warnings, ok)
     return {"ok": ok, "tiers": tiers, "members": members, "warnings": warnings, "text": text}

@@ -99,9 +99,9 @@ class Platform:
     def reported(self):
         return members.without_hosts(members.collected(self.tiers, self.run.facts), self.run.off)
 
-    def plan(self):
+    def plan(self, *objections):
         gates = {tier: answer for (tier, _host), answer in self.run.record.gates.items()}
-        return plan.plan(self.tiers, self.reported, gates, {}, {})
+        return plan.plan(self.tiers, self.reported, gates, {}, {}, objections=objections)
 
     def relatives(self):
         apps = [name for name, entry in self.tiers.items() if entry["kind"] == "application"]

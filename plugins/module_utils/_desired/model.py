@@ -106,6 +106,8 @@ class Operation:
     replaced: bool = False
     # What was set aside, and the command that brings it back. The run that ends the operation prints it.
     report: list[str] = dataclasses.field(default_factory=list)
+    # It is added to the report if people end the operation in another way while the data are half replaced.
+    if_abandoned: list[str] = dataclasses.field(default_factory=list)
 
 
 @dataclasses.dataclass

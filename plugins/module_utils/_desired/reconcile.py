@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .._base.files import Json
 from .._release.model import same_containers
 from .model import CLOSING, OPENING, REPLACING, App, Desired, Host, Member, Operation, ReleaseSet
 
@@ -172,9 +173,13 @@ def advice(actions: t.Iterable[Action]) -> list[tuple[str, ...]]:
     return list(dict.fromkeys(action.command for action in actions))
 
 
-def from_reports(reports: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[Action]:
-    """Returns what is left to do, from each host's answer to `status`. The newest copy of the record counts."""
+def from_reports(reports: t.Mapping[str, Json], placed: t.Mapping[str, t.Container[str]]) -> list[Action]:
+    """Returns what is left to do, from each host's answer to `status`. The newest copy of the record counts.
+
+    ``placed`` has each tier's hosts in the inventory. A member that the next deployment removes need not start.
+    """
     known = {host: report for host, report in reports.items() if report}
     copies = [Desired.of(report["desired"]) for report in known.values()]
     desired = max(copies, key=lambda each: each.generation, default=Desired())
-    return reconcile(desired, {host: Host.of(report["observed"]) for host, report in known.items()})
+    actions = reconcile(desired, {host: Host.of(report["observed"]) for host, report in known.items()})
+    return [each for each in actions if each.kind != START or each.host in placed.get(each.name, ())]

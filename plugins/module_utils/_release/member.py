@@ -155,7 +155,7 @@ class Release:
         state, reasons = compare(wanted, seen)
         was_held = bool(self.fence.cause())
         # Any other release is where a failed run goes back to.
-        is_chosen = release == self.releases.staged() or bool(self.params["set"])
+        is_chosen = release == self.releases.staged() or bool(self.params["set"] or self.params.get("generation"))
         if not is_chosen and self.fence.cause(release):
             raise self.held_again(release, list(seen.containers))
         if is_chosen and (state != CURRENT or was_held):

@@ -214,7 +214,7 @@ def switch(task: Task, step: steps.Switch, context: Context) -> Call:
     arguments.update(release=release_of(task, context.run)["release"], wait_timeout=variables["rollout_start_deadline"])
     if task.turn.way == OLDER:
         arguments["set"] = context.run.good_set(step.tier)
-    if step.tier in context.run.desired.apps:
+    if step.tier in context.run.desired.apps and not task.turn.goes_back:
         arguments["generation"] = context.run.desired.generation
     if step.restarts or step.tier == variables["platform_restart"]:
         arguments["restarted_since"] = context.run.record.rollout["started"]

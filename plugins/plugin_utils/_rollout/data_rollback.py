@@ -160,6 +160,8 @@ class DataRollback(DataWork):
         command = ["rollback", self.app, "--with-data", "--point", point["name"]]
         new = self.operation(ROLLBACK, command, list(point["data"]), self.sharing[self.app]["apps"], "")
         new.point, new.restarts = point["name"], []
+        undo = self.reconciler.command([*command[:-1], self.name])
+        new.if_abandoned = ["An unfinished rollback may have set writes aside. To get them back:", f"  {undo}"]
         if begun := (yield from self.begin(new)):
             yield from self.return_data(choice, begun.first, was_held)
 

@@ -53,7 +53,10 @@ def begin(desired: Desired, new: Operation) -> None:
             rest = [store for store in old.stores if store not in new.stores]
             if rest != old.stores:
                 new.phase, new.derived = REPLACING, joined(new.derived, old.derived)
-                new.first = old.first if old.kind == new.kind else new.first
+                if old.kind == new.kind:
+                    new.first, new.if_abandoned = old.first, old.if_abandoned
+                else:
+                    new.report += old.if_abandoned
             if rest:
                 kept.append(dataclasses.replace(old, stores=rest))
                 continue
@@ -102,6 +105,7 @@ def resume(desired: Desired, asked: t.Collection[str], catalog: t.Mapping[str, E
             continue
         if "all" not in asked and set(each.apps) - set(asked):
             keep_holding(desired, each, {*each.apps, *each.pages} - set(asked))
+        each.report = [*each.report, *each.if_abandoned]
         go_on(desired, each, catalog, has_changed=True)
 
 

@@ -1,0 +1,438 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Random histories of operations on one platform, and the promises that have to hold after each.
+
+    python tests/standins/histories.py FIRST_SEED COUNT
+
+A step is likely when the state invites it. A history that breaks a promise is shrunk, and printed.
+"""
+
+import contextlib
+import copy
+import dataclasses
+import functools
+import itertools
+import logging
+import os
+import random
+import re
+import shutil
+import sys
+import tempfile
+import time
+from unittest import mock
+
+from history_backups import Backups
+from history_hosts import CRASHES, ERRS, HALF, MIGRATES, Host
+from history_runs import Attempt, Checkout, Fault
+from simulated_hosts import Broken, promise
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, reconcile, stored
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.programs.watch import peers
+
+# The hosts, and those of each application. An applier fills a graph that follows from the data.
+PLATFORMS = {
+    "one host": ("a", {"web": "a"}),
+    "one host with a graph": ("a", {"web": "a", "applier": "a"}),
+    "three hosts": ("abc", {"web": "abc"}),
+    "three hosts with a job": ("abc", {"web": "ab", "job": "c"}),
+    "three hosts with a graph": ("abc", {"web": "bc", "applier": "abc"}),
+}
+PLACES = {"web": ("ab", "bc", "abc"), "job": ("a", "b", "c")}
+BAD = (CRASHES, ERRS, HALF)
+# The calls at which a fault strikes. The empty word stands for any call.
+WORDS = ("", "", "record", "record", "active", "retired", "proven", "desired_state", "novacorrente.tier", "restored")
+WORDS += ("platform-backup", "say")
+
+
+@dataclasses.dataclass(frozen=True)
+class Step:
+    """``seed`` orders its calls."""
+
+    name: str
+    detail: str = ""
+    fault: Fault | None = None
+    seed: int = 0
+
+    def __str__(self):
+        fault = self.fault
+        struck = f"/{fault.kind} {'after' if fault.after else 'before'} {fault.word} {fault.number}" if fault else ""
+        return f"{self.name} {self.detail}".strip() + struck
+
+
+class World:
+    def __init__(self, platform, folder):
+        names, placement = PLATFORMS[platform]
+        self.owner, self.now, self.runs = f"{os.getuid()}:{os.getgid()}", 2e9, 0
+        self.hosts = {name: Host(self, name, f"{folder}/{name}") for name in names}
+        for host in self.hosts.values():
+            os.makedirs(f"{host.root}/edge/releases")
+        self.backups, self.graphs = Backups(), dict.fromkeys(names, 0)
+        # The operator's inventory, and the last versions in it that were not bad.
+        self.placement, self.versions = dict(placement), dict.fromkeys(placement, "v0")
+        self.good = dict(self.versions)
+        # The writes that were acknowledged, and the commands that were printed to undo something.
+        self.writes, self.undos = [], []
+        # By host and container, the epoch of the data on which a run has last started it.
+        self.started = {}
+        # What the last run has left: its advice, and the versions that it has withdrawn.
+        self.advice, self.withdrawn = [], None
+        # The last printed undo of a rollback with data, and the version that has written what it brings back.
+        self.undone = None
+        # The model knows these only as long as no fault has left a run's end open. They are the versions that should
+        # run, and the versions of the attempts at the last release.
+        self.known, self.attempted = None, None
+
+    # What the hosts and the runs ask
+
+    def tick(self):
+        self.now += 1
+        return self.now
+
+    def new_holder(self):
+        self.runs += 1
+        who = {"machine": "laptop", "pid": self.runs, "pid_started": 0, "user": "ana", "controller": "laptop"}
+        return {"run": f"run-{self.runs:04}", "holder": who}
+
+    def has_fresh_graph(self, host):
+        return self.graphs[host] == self.backups.epoch
+
+    def has_started(self, host, container):
+        self.started[host, container.project] = self.backups.epoch
+
+    def can_lose_host(self):
+        return len(self.on) == 3
+
+    def hear(self, lines):
+        self.undos += re.findall(r"corrente (rollback \S+ --with-data --point \S+|restore \S+ --to \S+)", "\n".join(lines))
+
+    def reports_of(self, _settings, names):
+        return {name: {"desired": stored.read(self.hosts[name].root)} for name in names if self.hosts[name].is_on}
+
+    def heal(self):
+        for host in self.on if len(self.hosts) > 1 else ():
+            host.heal()
+
+    # The model
+
+    @property
+    def on(self):
+        return [host for host in self.hosts.values() if host.is_on]
+
+    def running(self):
+        return {app: {each.version for host in self.on for each in host.running(app)} for app in self.placement}
+
+    def faults(self):
+        """Returns what is wrong on the hosts that are on, without a look at the record."""
+        found = [f"{app} runs {sorted(versions)}" for app, versions in self.running().items() if len(versions) > 1]
+        for host in self.on:
+            found += [f"{host.name} holds an application"] * host.is_held()
+            for app, hosts in self.placement.items():
+                own = [each for each in host.containers.values() if each.tier == app]
+                if host.name in hosts and [host.is_healthy(each) for each in own] != [True]:
+                    found.append(f"{app} on {host.name} has not exactly one healthy container")
+                elif host.name not in hosts and host.running(app):
+                    found.append(f"{app} runs on {host.name} too")
+        return found + ["the data are half replaced"] * self.backups.is_half
+
+    def status(self):
+        """Returns the commands that `corrente status` advises, as cli/corrente/commands/status.py finds them."""
+        reports = {host.name: host.status() for host in self.on}
+        found = reconcile.advice(reconcile.from_reports(reports, self.placement))
+        for host in self.on:
+            for app in (app for app, hosts in self.placement.items() if host.name in hosts):
+                own = [each for each in host.containers.values() if each.tier == app]
+                if not (own and all(map(host.is_healthy, own))):
+                    return found or [("deploy",)]
+        return found
+
+    def data_of(self, undo):
+        word = undo.split()[-1]
+        return self.backups.of_point(word) if undo.startswith("rollback") else self.backups.at(float(word))
+
+    # The promises
+
+    def check_members(self):
+        """After each call. A job only has a container that waits, and its marks keep it from running."""
+        for host in self.on:
+            for each in host.containers.values():
+                if each.runs and each.tier != "job" and host.name in self.placement[each.tier]:
+                    is_announced = self.started[host.name, each.project] == self.backups.epoch
+                    is_whole = not self.backups.is_half
+                    promise(is_announced and is_whole, f"{each.tier} serves on data of another epoch on {host.name}.")
+
+    def check_status(self):
+        faults, advice = self.faults(), self.status()
+        promise(bool(faults) == bool(advice), f"status advises {advice}, and the model has the faults {faults}.")
+
+    def check_writes(self):
+        kept = self.backups.data.union(*map(self.data_of, self.undos))
+        promise(kept >= set(self.writes), "A write is neither live, nor does a printed undo bring it back.")
+
+    # The steps
+
+    def take(self, step):
+        """A step that the state does not allow does nothing, so any part of a history is a history."""
+        getattr(self, f"do_{step.name}")(step)
+        self.heal()
+        self.check_members()
+        self.check_status()
+
+    def attempt(self, step, playbook, *given, versions=None, origin="operator", must_succeed=False, **options):
+        checkout = Checkout(self, dict(versions or self.versions), origin, **options)
+        if playbook == "deploy" and step.seed % 2:
+            checkout.skip_converged()
+        must_succeed = must_succeed and not self.backups.trouble
+        made = Attempt(checkout, random.Random(step.seed), step.fault)
+        made.drive(getattr(made, playbook)(*given))
+        self.backups.trouble, self.advice = "", [] if made.was_killed else made.run.record.advice
+        self.withdrawn = None
+        if made.has_struck or not (made.succeeded or playbook == "deploy"):
+            self.known = None
+        if made.has_struck or playbook != "deploy":
+            self.attempted = None
+        if made.succeeded:
+            promise(not self.faults(), f"A run has succeeded, and {self.faults()}.")
+            is_known = all(self.running().values()) and (self.known or playbook != "restore")
+            self.known = self.running() if is_known and (self.known or playbook != "roll_back") else None
+        elif must_succeed and not made.has_struck:
+            raise Broken(f"A run without a fault has failed: {made.run.problems()}")
+        return made
+
+    def is_whole(self):
+        return len(self.on) == len(self.hosts) and not self.faults()
+
+    def do_release(self, step):
+        """The ``detail`` is the kind of version. Half of the releases are of all applications."""
+        for app in self.versions if step.seed % 4 < 2 else ["web"]:
+            self.versions[app] = f"v{self.runs}{step.detail if app == 'web' else ''}"
+        version, is_bad, known, was_whole = self.versions["web"], step.detail in BAD, self.known, self.is_whole()
+        self.good = self.good if is_bad else dict(self.versions)
+        failed = {each for each in self.attempted or () if each.endswith(BAD)}
+        is_followed = known and self.attempted is not None and was_whole
+        made = self.attempt(step, "deploy", must_succeed=was_whole and not is_bad)
+        is_followed = is_followed and not made.has_struck
+        self.attempted = {version, *(failed if failed == self.attempted else ())} if is_followed else None
+        promise(not (is_bad and made.succeeded), "A bad release has succeeded.")
+        if step.detail == HALF and not made.has_struck and version in self.backups.data:
+            promise("rollback web --with-data" in "".join(made.run.problems()), "Nobody is told of the migration.")
+        if made.succeeded:
+            promise(self.running()["web"] == {version}, "A deployment has left another version.")
+        elif is_bad and was_whole and known and not made.has_struck:
+            promise(self.running() == known and not self.faults(), "A bad release was not rolled back.")
+        self.versions = dict(self.good)
+
+    def do_deploy(self, step):
+        points = len(self.backups.points)
+        catches_up = self.known == self.running() == {app: {version} for app, version in self.versions.items()}
+        self.attempt(step, "deploy", must_succeed=self.is_whole())
+        promise(not catches_up or len(self.backups.points) == points, "A host that catches up has made a point.")
+        self.attempted = self.attempted if catches_up else None
+
+    def do_place(self, step):
+        app, hosts = step.detail.split()
+        if app in self.placement and len(self.hosts) > 1:
+            self.placement[app], self.attempted = hosts, None
+            self.attempt(step, "deploy")
+
+    def do_rollback(self, step):
+        known = self.known
+        made = self.attempt(step, "roll_back", only="web")
+        if made.succeeded and known:
+            promise(self.running()["web"] != known["web"], "A rollback has succeeded, and the same version runs.")
+            self.withdrawn = {app: min(versions) for app, versions in known.items()}
+        self.write_back(made)
+
+    def write_back(self, made):
+        """As `corrente rollback` does, unless it is killed."""
+        for app, versions in () if made.was_killed else self.running().items():
+            if len(versions) == 1 and not min(versions).endswith(BAD):
+                self.versions[app] = self.good[app] = min(versions)
+
+    def do_data(self, step):
+        self.backups.trouble, known, attempted, undos = step.detail, self.known, self.attempted, len(self.undos)
+        made = self.attempt(step, "roll_back_data", "", must_succeed=self.is_whole() and bool(attempted))
+        if known and len(self.undos) == undos + 1:
+            self.undone = self.undos[-1], known["web"]
+        if made.succeeded and attempted:
+            promise(not self.backups.data & attempted, "The data still have the migration of an attempt.")
+            promise(not self.running()["web"] & attempted, "The data are rolled back, and the release is not.")
+        self.write_back(made)
+
+    def do_undo(self, step):
+        if not self.undos:
+            return
+        undo = self.undos[-1]
+        made = self.command(step, undo.split())
+        if made.succeeded and self.undone and self.undone[0] == undo:
+            promise(self.running()["web"] == self.undone[1], "The undo has started another release than it set aside.")
+
+    def do_restore(self, step):
+        self.backups.trouble = step.detail
+        moment = random.Random(step.seed).choice(list(self.backups.log))
+        self.attempt(step, "restore", to=str(moment), must_succeed=self.is_whole())
+
+    def do_teammate(self, step):
+        """From a clone that has the inventory from before the rollback."""
+        if withdrawn := self.withdrawn:
+            self.attempt(step, "deploy", versions=withdrawn, origin="teammate")
+            promise(withdrawn["web"] not in self.running()["web"], "A stale clone has brought the release back.")
+
+    def do_advice(self, step):
+        if words := next(iter(self.advice or self.status()), None):
+            self.command(step, words)
+
+    def command(self, step, words):
+        if words[0] == "restore":
+            return self.attempt(step, "restore", to=words[3])
+        if words[0] != "rollback":
+            return self.attempt(step, "deploy", resume="all" if "resume_apps=all" in words else None)
+        if "--point" in words:
+            made = self.attempt(step, "roll_back_data", words[-1])
+        else:
+            made = self.attempt(step, "roll_back", only=words[1])
+        self.write_back(made)
+        return made
+
+    def do_off(self, step):
+        if self.can_lose_host():
+            self.hosts[step.detail].is_on = False
+
+    def do_on(self, _step):
+        for host in self.hosts.values():
+            if not host.is_on:
+                host.boot()
+                self.check_members()
+
+    def do_write(self, _step):
+        for host in self.on:
+            host.enter()
+            if "web" not in holds.pages(host.root) and self.running()["web"]:
+                self.writes.append(len(self.writes))
+                self.backups.change({*self.backups.data, self.writes[-1]})
+                return
+
+    def recover(self):
+        """With all hosts on again, the advice has to lead to health."""
+        self.take(Step("on"))
+        self.advice, typed = [], []
+        while (advice := self.status()) and len(typed) < 2:
+            typed.append(advice[0])
+            self.take(Step("advice"))
+            self.advice = []
+        promise(not self.faults(), f"After {typed}, the faults {self.faults()} are left.")
+        self.check_writes()
+
+
+def next_step(world, last, chance):
+    """Returns a step that the state invites."""
+    is_off, has_three = len(world.on) < len(world.hosts), len(world.hosts) > 1
+    weights = {"release": 5, "rollback": 2, "data": 3, "restore": 1.5, "write": 3, "deploy": 4 if last == "on" else 1}
+    weights.update(undo=4 * bool(world.undos), teammate=4 * bool(world.withdrawn), advice=3 * bool(world.advice))
+    weights.update(off=4 * (has_three and not is_off), on=7 * is_off, place=1 * has_three)
+    name, detail = chance.choices(list(weights), list(weights.values()))[0], ""
+    if name == "release":
+        detail = chance.choice(("", "", MIGRATES, MIGRATES, *BAD))
+    elif name in ("data", "restore"):
+        detail = chance.choice(("", "", "", "", "", "", "refused", "breaks"))
+    elif name == "off":
+        detail = chance.choice("abc")
+    elif name == "place":
+        app = chance.choice([app for app in world.placement if app in PLACES])
+        detail = f"{app} {chance.choice(PLACES[app])}"
+    fault = None
+    if name not in ("write", "off", "on") and chance.random() < 0.4:
+        word = chance.choice(WORDS)
+        number = chance.randrange(len(world.hosts) * (25 if not word else 4 if word in ("record", "desired_state") else 2))
+        fault = Fault(chance.choice(("kill", "kill", "lose", "drop")), word, number, chance.random() < 0.5)
+    return Step(name, detail, fault, chance.randrange(2**16))
+
+
+@contextlib.contextmanager
+def laboratory():
+    """Gives a function that makes a platform which has had two releases. Files are in memory if the system allows."""
+    current, ready = {}, {}
+
+    def new_world(platform):
+        shutil.rmtree(f"{folder}/now", ignore_errors=True)
+        if platform not in ready:
+            world = current["world"] = World(platform, f"{folder}/now")
+            world.take(Step("deploy"))
+            world.attempted = set()
+            for step in (Step("write"), Step("release", MIGRATES), Step("write")):
+                world.take(step)
+            ready[platform] = world, shutil.move(f"{folder}/now", f"{folder}/{len(ready)}")
+        shutil.copytree(ready[platform][1], f"{folder}/now", symlinks=True, copy_function=shutil.copy)
+        current["world"] = copy.deepcopy(ready[platform][0])
+        return current["world"]
+
+    with contextlib.ExitStack() as stack:
+        folder = stack.enter_context(tempfile.TemporaryDirectory(dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None))
+        replaced = {
+            (time, "time"): lambda: current["world"].tick(),
+            (peers, "reports_of"): lambda *given: current["world"].reports_of(*given),
+            (os, "fsync"): lambda _descriptor: None,
+            # Whoever held the lock before a new run is dead, or the operator has released it.
+            (holder, "is_gone"): lambda _holder: True,
+            (holder, "notes_directory"): lambda: f"{folder}/now",
+            (docker, "run"): docker.run,
+            (holds, "HELD"): holds.HELD,
+        }
+        for (place, name), value in replaced.items():
+            stack.enter_context(mock.patch.object(place, name, value))
+        logging.disable(logging.WARNING)
+        stack.callback(logging.disable, logging.NOTSET)
+        yield new_world
+
+
+def failure_of(new_world, platform, steps):
+    """Returns the promise that these steps break, or nothing. ``steps`` may be a function that gives each step."""
+    world = new_world(platform)
+    try:
+        for step in steps(world) if callable(steps) else steps:
+            world.take(step)
+        world.recover()
+    except Broken as broken:
+        return str(broken)
+    return ""
+
+
+def shrunk(fails, steps):
+    """Leaves out steps and faults for as long as the history ``fails``."""
+    for place in reversed(range(len(steps))):
+        shorter = steps[:place] + steps[place + 1 :]
+        simpler = [*steps[:place], dataclasses.replace(steps[place], fault=None), *steps[place + 1 :]]
+        for tried in (shorter, simpler):
+            if tried != steps and fails(tried):
+                return shrunk(fails, tried)
+    return steps
+
+
+def try_seed(new_world, seed):
+    """Returns the shortest form of the seed's history and the promise that it breaks, or nothing."""
+    chance, taken = random.Random(seed), []
+    platform = chance.choice(list(PLATFORMS))
+
+    def steps(world):
+        for _number in range(chance.randint(4, 9)):
+            taken.append(next_step(world, taken[-1].name if taken else "", chance))
+            yield taken[-1]
+
+    if not failure_of(new_world, platform, steps):
+        return ""
+    fails = functools.partial(failure_of, new_world, platform)
+    shortest = shrunk(fails, taken)
+    return f"Seed {seed}, {platform}: {'; '.join(map(str, shortest))}\n    {fails(shortest)}"
+
+
+def failures(seeds, most=1):
+    with laboratory() as new_world:
+        return list(itertools.islice(filter(None, (try_seed(new_world, seed) for seed in seeds)), most))
+
+
+if __name__ == "__main__":
+    first, count = map(int, sys.argv[1:3])
+    began, found = time.process_time(), failures(range(first, first + count), most=8)
+    print(*found, f"{len(found)} failures, {count * 60 / (time.process_time() - began):.0f} histories a minute", sep="\n")
+    sys.exit(bool(found))

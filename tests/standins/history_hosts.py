@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The hosts of a random history: real files, the real modules and the real fence, on a Docker engine that is played.
+
+A container behaves as its version's name says. tests/e2e shows that real hosts do what this model does.
+"""
+
+import dataclasses
+import json
+import pathlib
+import threading
+import time
+import types
+
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import model, starts
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
+from ansible_collections.novacorrente.platform.plugins.modules import desired_state, rollout_lock
+from ansible_collections.novacorrente.platform.programs.watch.fence import Fence
+
+# It never starts. It starts, and fails its gate. It migrates. Its migration fails halfway.
+CRASHES, ERRS, MIGRATES, HALF = "crashes", "errs", "migrates", "half"
+RELEASE = {"directories": [], "images": [], "validate": [], "reload": [], "services": ["app"], "slots": None}
+RELEASE.update(release=None, set=None, restarted_since=None, wait_timeout=1, keep_releases=3)
+STATES = {"staged": "stage", "active": "activate", "retired": "retire", "reverted": "revert"}
+STATES.update(proven="record_known_good", reported="report", removed="remove")
+LOCK = {"heartbeat": 0, "lease": 14400, "dead": "", "outvoted": False, "holder": {}}
+LOCK.update(dict.fromkeys(("desired", "checkout", "summary", "intention")))
+OBSERVE = {"histories": False, "closes": False, "resumed": []}
+
+
+@dataclasses.dataclass
+class Container:
+    tier: str
+    project: str
+    release: str
+    version: str
+    started: float
+    runs: bool = True
+
+    @property
+    def labels(self):
+        own = {model.LABEL_TIER: self.tier, model.LABEL_RELEASE: self.release, model.LABEL_APP: self.tier}
+        return {**own, model.LABEL_PROJECT: self.project, model.LABEL_SERVICE: "app"}
+
+
+class Host:
+    """``world`` tells whether an applier's graph fits the data, and has the other hosts."""
+
+    def __init__(self, world, name, root):
+        self.world, self.name, self.root = world, name, str(root)
+        self.is_on = True
+        # By name, which is also that of its Compose project.
+        self.containers = {}
+
+    def enter(self):
+        """Makes this host the one that the product's code runs on."""
+        docker.run, holds.HELD = self.docker, f"{self.root}/held"
+
+    def is_healthy(self, container):
+        return container.runs and (container.tier != "applier" or self.world.has_fresh_graph(self.name))
+
+    def running(self, tier):
+        return [each for each in self.containers.values() if each.tier == tier and each.runs]
+
+    def is_held(self):
+        self.enter()
+        return bool(holds.marks() or holds.pages(self.root))
+
+    # Modules
+
+    def release(self, state, **given):
+        self.enter()
+        params = {**RELEASE, "root": self.root, "owner": self.world.owner, **given}
+        member = Release(types.SimpleNamespace(params=params, check_mode=False))
+        try:
+            return getattr(member, STATES[state])()
+        except TreeError as error:
+            return {"failed": True, "msg": str(error)}
+
+    def desired_state(self, dry, **given):
+        self.enter()
+        return desired_state.act({**OBSERVE, **given}, dry)
+
+    def rollout_lock(self, **given):
+        pathlib.Path(self.root, "journal").mkdir(exist_ok=True)
+        return rollout_lock.act(f"{self.root}/journal/lock.json", {**LOCK, **given}, False)
+
+    def status(self):
+        self.enter()
+        return observation.for_status(self.root)
+
+    # The healer
+
+    def fence(self):
+        self.enter()
+        return Fence({"host": self.name, "root": self.root, "lock_hosts": list(self.world.hosts)}, self)
+
+    def heal(self):
+        fence, busy = self.fence(), threading.Lock()
+        fence.learn()
+        fence.follow_holds(busy)
+        fence.enforce(busy)
+
+    def boot(self):
+        """As programs/watch/before_docker.py. The engine starts what ran when the host went off."""
+        self.is_on, fence = True, self.fence()
+        fence.learn()
+        for each in self.containers.values():
+            each.runs = each.runs and not fence.cause(each.labels)
+
+    def listed(self):
+        states = {True: "running", False: "exited"}
+        return [{"Id": name, "State": states[one.runs], "Labels": one.labels} for name, one in self.containers.items()]
+
+    def stop(self, name):
+        self.containers[name].runs = False
+
+    # Docker
+
+    def docker(self, *words, environment=None, timeout=None):
+        lines = getattr(self, f"docker_{words[0]}")(list(words[1:]))
+        return docker.Answer(0, "\n".join(lines or ()), "")
+
+    def docker_ps(self, words):
+        tier = words[4].partition(f"{model.LABEL_TIER}=")[2]
+        for name, each in self.containers.items():
+            if tier in ("", each.tier):
+                labels = ",".join(f"{key}={value}" for key, value in each.labels.items())
+                status = "Up" if self.is_healthy(each) else "Up (unhealthy)" if each.runs else "Exited"
+                state = "running" if each.runs else "exited"
+                yield json.dumps({"Names": name, "State": state, "Status": status, "Labels": labels})
+
+    def docker_inspect(self, words):
+        for name in words[4:]:
+            each = self.containers[name]
+            if words[3] == starts.TEMPLATE:
+                health = {"Status": "healthy" if self.is_healthy(each) else "unhealthy"}
+                yield json.dumps([f"/{name}", 0, {"Status": "running" if each.runs else "exited", "Health": health}])
+            else:
+                yield f"/{name} {time.strftime('%Y-%m-%dT%H:%M:%S', time.gmtime(each.started))}.0Z"
+
+    def docker_compose(self, words):
+        project = words[1]
+        if "up" not in words:
+            if "logs" not in words:
+                self.containers.pop(project, None)
+            return
+        folder = pathlib.Path(words[3])
+        if not (project in self.containers and self.containers[project].release == folder.name):
+            version = (folder / "compose.yml").read_text().split()[0]
+            self.containers[project] = Container(folder.parts[-3], project, folder.name, version, 0, runs=False)
+        own = self.containers[project]
+        if not own.runs:
+            own.runs, own.started = not own.version.endswith(CRASHES), time.time()
+            self.world.has_started(self.name, own)
+
+    def docker_stop(self, names):
+        for name in names:
+            self.stop(name)
+
+    def docker_rm(self, words):
+        for name in words:
+            self.containers.pop(name, None)
+
+    def docker_image(self, _words):
+        """Images are pulled at each staging, and the pull succeeds."""
+
+    docker_pull = docker_logs = docker_image
