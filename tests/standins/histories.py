@@ -123,13 +123,15 @@ class World:
     def running(self):
         return {app: {each.version for host in self.on for each in host.running(app)} for app in self.placement}
 
-    def faults(self):
+    def faults(self, idle=()):
         """Returns what is wrong on the hosts that are on, without a look at the record."""
         found = [f"{app} runs {sorted(versions)}" for app, versions in self.running().items() if len(versions) > 1]
         for host in self.on:
             found += [f"{host.name} holds an application"] * host.is_held()
             for app, hosts in self.placement.items():
                 own = [each for each in host.containers.values() if each.tier == app]
+                if app in idle and not host.running(app):
+                    continue
                 if host.name in hosts and [host.is_healthy(each) for each in own] != [True]:
                     found.append(f"{app} on {host.name} has not exactly one healthy container")
                 elif host.name not in hosts and host.running(app):
@@ -193,7 +195,9 @@ class World:
         if made.has_struck or playbook != "deploy":
             self.attempted = None
         if made.succeeded:
-            promise(not self.faults(), f"A run has succeeded, and {self.faults()}.")
+            # A run only warns of a stopped member if it is about other applications.
+            left = self.faults(idle=self.placement.keys() - checkout.tiers.keys())
+            promise(not left, f"A run has succeeded, and {left}.")
             is_known = all(self.running().values()) and (self.known or playbook != "restore")
             self.known = self.running() if is_known and (self.known or playbook != "roll_back") else None
         elif must_succeed and not made.has_struck:

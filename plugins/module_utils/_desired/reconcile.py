@@ -26,6 +26,9 @@ FINISH, REBUILD = "finish", "rebuild"
 MISSED_ROLLOUT, MISSED_RESTORE = "has missed a rollout", "was not started after a restore of its data"
 MOVED = "was moved off this host, or removed"
 
+# By tier, its hosts.
+Placement = t.Mapping[str, t.Sequence[str]]
+
 
 @dataclasses.dataclass(frozen=True)
 class Action:
@@ -173,13 +176,19 @@ def advice(actions: t.Iterable[Action]) -> list[tuple[str, ...]]:
     return list(dict.fromkeys(action.command for action in actions))
 
 
-def from_reports(reports: t.Mapping[str, Json], placed: t.Mapping[str, t.Container[str]]) -> list[Action]:
-    """Returns what is left to do, from each host's answer to `status`. The newest copy of the record counts.
+def with_inventory(desired: Desired, hosts: t.Mapping[str, Host], placed: Placement) -> list[Action]:
+    """As `reconcile`, where the inventory may have ``placed`` an application on other hosts than it runs on."""
+    found = [each for each in reconcile(desired, hosts) if each.kind != START or each.host in placed.get(each.name, ())]
+    for name, app in desired.apps.items():
+        for host in [host for host in placed.get(name, ()) if host in hosts and host not in app.hosts]:
+            if not hosts[host].members.get(name, Member()).is_up:
+                found.append(Action(START, name, host, "is in the inventory, and does not run"))
+    return found
 
-    ``placed`` has each tier's hosts in the inventory. A member that the next deployment removes need not start.
-    """
+
+def from_reports(reports: t.Mapping[str, Json], placed: Placement) -> list[Action]:
+    """Returns what is left to do, from each host's answer to `status`. The newest copy of the record counts."""
     known = {host: report for host, report in reports.items() if report}
     copies = [Desired.of(report["desired"]) for report in known.values()]
     desired = max(copies, key=lambda each: each.generation, default=Desired())
-    actions = reconcile(desired, {host: Host.of(report["observed"]) for host, report in known.items()})
-    return [each for each in actions if each.kind != START or each.host in placed.get(each.name, ())]
+    return with_inventory(desired, {host: Host.of(report["observed"]) for host, report in known.items()}, placed)

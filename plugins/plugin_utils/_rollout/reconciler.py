@@ -191,7 +191,8 @@ class Reconciler:
                 record.problems.append(f"What runs on {host} could not be checked: {answer.message}")
             elif answer.lost:
                 self.warnings.append(f"{host} cannot be reached, so what runs there was not checked.")
-        self.report(reconcile.reconcile(record.desired, record.observed))
+        placed = {name: entry["hosts"] for name, entry in self.run.catalog.items()}
+        self.report(reconcile.with_inventory(record.desired, record.observed, placed))
 
     def report(self, actions: t.Sequence[reconcile.Action]) -> None:
         """A stopped member of an application that the run is not about may have been stopped on purpose."""
