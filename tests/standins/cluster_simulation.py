@@ -57,10 +57,10 @@ class ClusterPlatform(Platform):
     def context(self, host):
         return HostContext(self, host)
 
-    def plan(self):
+    def plan(self, *objections):
         gates = {tier: answer for (tier, _host), answer in self.run.record.gates.items()}
         leaders = [host for host, facts in self.run.facts.items() if facts.get("edge_leader")]
-        return plan.plan(self.tiers, self.reported, gates, {}, {"edge": leaders})
+        return plan.plan(self.tiers, self.reported, gates, {}, {"edge": leaders}, objections=objections)
 
 
 class HostContext:
@@ -69,6 +69,7 @@ class HostContext:
     def __init__(self, platform, host):
         self.platform, self.host = platform, host
         self.run, self.variables, self.application = platform.run, platform.variables, platform.application
+        self.origin, self.flag = platform.origin, platform.flag
         self.role_values = {**ROLE_VALUES, "__platform_ip": host}
 
     @property

@@ -6,7 +6,10 @@ tests/e2e shows that real hosts do what this model does.
 """
 
 import dataclasses
+import re
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile, stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import model
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
     SLOTS,
@@ -46,7 +49,30 @@ class Member:
     switching: Place | None = None
     switched: Place | None = None
     is_returning: bool = False
-    was_off: bool = False
+    # By release, the generation at which a run last started it.
+    started: dict = dataclasses.field(default_factory=dict)
+    # The sets that a rollback has left.
+    undone: list = dataclasses.field(default_factory=list)
+
+    def fence(self, release):
+        """Why the record does not let a release run here."""
+        app = self.world.desired.get("apps", {}).get(self.tier)
+        return reconcile.why_fenced(app and App.of(app), self.host, release, self.started.get(release, 0))
+
+    @property
+    def kept(self):
+        return sorted([*self.known_good, *self.undone], key=lambda each: each["set"], reverse=True)
+
+    def history(self):
+        releases = filter(None, [self.staged, *self.slots.values(), *(each["release"] for each in self.kept)])
+        return {"proven": self.known_good, "kept": self.kept, "release_images": {name: [name] for name in releases}}
+
+    def observed(self):
+        seen = self.seen()
+        running = sorted({each.release for each in seen.containers})
+        is_up = bool(running) and not model.faults(Wanted(self.here.release, ["app"]), seen)
+        found = {"current": self.here.release, "running": running, "is_up": is_up, "started": dict(self.started)}
+        return {**found, "switching": self.switching is not None, "stored": list(self.history()["release_images"])}
 
     def is_ready(self, slot):
         return self.slots.get(slot, CRASHES) not in (CRASHES, UNREADY)
@@ -68,8 +94,7 @@ class Member:
         state, reasons = model.compare(Wanted(release, ["app"]), self.seen())
         slots = {"slot": self.here.slot if self.starts_first else "", "starts_first": self.starts_first}
         found = {"state": state, "reasons": reasons, "release": release, "current": self.here.release}
-        kept = {release, *(each["release"] for each in self.known_good)}
-        found["release_images"] = {name: [name] for name in kept}
+        found["release_images"] = {release: [release], **self.history()["release_images"]}
         return {**found, **slots, "proven": self.known_good, **more}
 
     def slot_for(self, release):
@@ -94,20 +119,31 @@ class Member:
             self.stop(other)
         self.switching, self.switched = None, self.switching or self.switched
 
+    def stay_stopped(self):
+        self.slots, self.started = {}, {}
+        return {"failed": True, "msg": "The member is stopped and not rolled back."}
+
     # The states of the module release
 
     def on_staged(self, release, **_):
         self.staged, self.switched = release, None
         more = {"current": (self.switching or self.here).release, "unfinished": self.switching is not None}
+        if self.fence(self.here.release) and self.slots:
+            more["state"] = model.CHANGED
         serving = model.serving(Wanted(release, ["app"]), self.seen())
         return self.answer(release, **more, serving=serving, slot_to_drain=self.slot_to_drain(release))
 
     def on_reported(self, **_):
-        slots = {each["release"]: self.slot_to_drain(each["release"]) for each in self.known_good}
+        slots = {each["release"]: self.slot_to_drain(each["release"]) for each in self.kept}
         between = {"current": self.switching.release if self.is_returning else ""} if self.switching else {}
-        return self.answer(self.staged, slots_to_drain=slots, **between)
+        behind = bool(self.fence(self.here.release))
+        return self.answer(self.staged, slots_to_drain=slots, kept=self.kept, behind=behind, **between)
 
-    def on_active(self, release, **arguments):
+    def on_active(self, release, generation=0, **arguments):
+        if generation:
+            self.started[release] = generation
+        elif self.fence(release):
+            return self.stay_stopped()
         self.staged = release
         if self.answer(release)["state"] == model.CURRENT:
             return self.answer(release)
@@ -130,6 +166,8 @@ class Member:
 
     def on_reverted(self, release, **_):
         back = self.switching or (self.switched if release == self.here.release else None) or self.here
+        if self.fence(back.release):
+            return self.stay_stopped()
         if self.slots.get(back.slot) != back.release:
             back = Place(back.release, self.slot_for(back.release))
         self.start(back)
@@ -143,10 +181,8 @@ class Member:
             self.here.release not in BAD or self.world.is_unwatched(self),
             "A bad release became the last known good.",
         )
-        self.known_good = model.add_known_good(self.known_good, arguments["set"], self.here.release)
-        if self.was_off and self.known_good[0]["set"] == arguments["set"]:
-            self.known_good[0][model.CAUGHT_UP] = self.known_good[1]["set"]
-        self.was_off = False
+        known_good = model.add_known_good(self.known_good, arguments["set"], self.here.release)
+        self.known_good, self.undone = known_good, model.undone_sets(self.kept, known_good)
         return self.answer(self.here.release)
 
 
@@ -178,6 +214,8 @@ class World:
         self.failing_commands = set()
         # The checks of the lock that no switch has used yet.
         self.checks = 0
+        # The record of what should run. The first run makes it from the members' own sets.
+        self.desired = {}
 
     # Promises
 
@@ -220,6 +258,8 @@ class World:
     # Calls
 
     def answer(self, call):
+        if stopped := re.search(r"label=novacorrente\.tier=(\w+)", call.command):
+            self.members[stopped[1], call.host].keep_only("")
         if call.command:
             return {"stdout": "open" if "journal/open" in call.command and self.drained.get(call.host) else ""}
         found = getattr(self, f"on_{call.module}")(call.host, call.dry, **call.arguments)
@@ -262,16 +302,25 @@ class World:
             self.migrated.add(release)
         return {}
 
-    def on_rollout_lock(self, _host, _dry, state, run="", checkout=None, **_):
+    def on_desired_state(self, own, _dry, /, desired, **_):
+        members = {tier: member for (tier, host), member in self.members.items() if host == own}
+        apps = {tier: member for tier, member in members.items() if self.catalog[tier]["kind"] == "application"}
+        found = {"observed": {"members": {tier: member.observed() for tier, member in apps.items()}}}
+        if self.desired.get("generation", 0) > desired["generation"]:
+            found["desired"] = self.desired
+        return {**found, "histories": {tier: member.history() for tier, member in apps.items()}}
+
+    def on_rollout_lock(self, _host, _dry, state, run="", checkout=None, desired=None, **_):
         """Whoever held it before a new run is dead."""
         if state == "taken":
             self.runs += 1
             self.holder = run = f"run-{self.runs:04}"
-        self.checks = self.checks + (run == self.holder) if state == "renewed" and checkout is None else 0
+        self.checks = self.checks + (run == self.holder) if state == "renewed" and not (checkout or desired) else 0
         if run != self.holder:
             return {} if state == "released" else {"refused": True, "msg": "This rollout has lost the lock."}
         self.holder = "" if state == "released" else run
-        return {"run": run, "since": 0}
+        self.desired = stored.newest(self.desired, desired or {})
+        return {"run": run, "since": self.runs, "desired": self.desired}
 
     def on_checkout(self, _host, _dry, deployed):
         return {"checkout": {"run": self.holder}, "replaces": deployed}

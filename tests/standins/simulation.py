@@ -66,6 +66,8 @@ def catalog_of(name):
 class Platform:
     """An inventory that wants one ``release`` of all applications."""
 
+    origin = "this checkout"
+
     def __init__(self, catalog, release, off=()):
         self.release = release
         self.hosts = sorted({host for entry in catalog.values() for host in entry["hosts"]})
@@ -82,6 +84,9 @@ class Platform:
 
     def context(self, _host):
         return self
+
+    def flag(self, _name, default=False):
+        return default
 
     def application(self, name):
         return calls.Application(dict.fromkeys(self.tiers[name]["hosts"], "192.0.2.1"), 30, 60, False)
@@ -132,8 +137,6 @@ class Attempt:
         platform = self.inventory(self.world.catalog, release, off)
         engine = Engine(platform, platform.tiers, platform.hosts, platform.hosts[0])
         self.world.unreached = set(off)
-        for member in self.world.members.values():
-            member.was_off |= member.host in off
         self.drive(engine.deploy() if release else engine.roll_back(), engine)
         return platform.run
 

@@ -15,7 +15,8 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError, TreeFile, encode_payload
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.missed import Hold, held
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, Desired, ReleaseSet
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 
@@ -41,7 +42,6 @@ class Host:
         self.root, self.params = root, DEFAULTS
         self.containers: dict[str, dict[str, t.Any]] = {}
         self.images: dict[str, list[str]] = {}
-        self.missed: dict[str, dict[str, t.Any]] = {}
         self.lives = -1
         self.was_served = False
         self.read = ""  # the live file that the server has read last
@@ -139,7 +139,7 @@ class Host:
 
     def call(self, state: str, **params: t.Any) -> dict[str, t.Any]:
         self.params = {**DEFAULTS, "slots": self.params["slots"], "root": str(self.root), **params}
-        member = Release(t.cast(t.Any, self), Hold(str(self.root), "api", self.missed))
+        member = Release(t.cast(t.Any, self))
         return t.cast(dict[str, t.Any], getattr(member, state)())
 
     def stage(self, content: str, **params: t.Any) -> dict[str, t.Any]:
@@ -489,12 +489,19 @@ def test_only_an_application_takes_over_from_another_user_and_only_without_data(
         assert not is_refused
 
 
+def fenced(host: Host) -> list[str]:
+    return list(stored.fenced(str(host.root)))
+
+
 def miss_a_rollout(host: Host, stopped: bool = True) -> None:
     """The lock host's clock is ahead of this host's."""
-    host.missed = {"api": {"time": time.time() + 60, "set": ""}}
+    later = time.time() + 60
+    app = App(["a", "b"], set="S2", sets=[ReleaseSet("S2", {"b": "theirs"})], changed=later)
+    stored.set_host_name(str(host.root), "a")
+    stored.store(str(host.root), Desired(later, {"api": app}).as_dict())
     if stopped:
         host.engine(["docker", "stop", *host.containers])
-    assert held(str(host.root), host.missed) == ["api"] and host.call("report")["behind"]
+    assert fenced(host) == ["api"] and host.call("report")["behind"]
 
 
 @pytest.mark.parametrize("content", ["one", "two"])
@@ -504,18 +511,7 @@ def test_a_deployment_ends_the_hold(host: Host, content: str, stopped: bool, sta
     miss_a_rollout(host, stopped)
     assert host.stage(content)["reasons"][0] == "it has missed a rollout"
     assert host.roll(content) == state
-    assert (held(str(host.root), host.missed), host.roll(content)) == ([], "current")
-
-
-def test_only_the_first_set_after_missed_rollouts_says_so(host: Host):
-    for name in ("s1", "s2", "s3"):
-        if name == "s2":
-            miss_a_rollout(host)
-        host.roll(name)
-        assert host.call("record_known_good", set=name)["changed"]
-        again = host.call("record_known_good", set=name)
-        assert not again["changed"]
-    assert [each.get("caught_up_from") for each in again["proven"]] == [None, "s1", None]
+    assert (fenced(host), host.roll(content)) == ([], "current")
 
 
 def test_a_host_that_went_off_during_a_switch_needs_one_deployment(host: Host):
@@ -533,9 +529,9 @@ def test_a_failed_deployment_does_not_bring_back_a_release_that_is_behind(host: 
     miss_a_rollout(host)
     with pytest.raises(TreeError, match="stopped and not rolled back"):
         host.roll("bad")
-    assert not any(c["started"] for c in host.containers.values()) and held(str(host.root), host.missed) == ["api"]
+    assert not any(c["started"] for c in host.containers.values()) and fenced(host) == ["api"]
     host.roll("two")
-    assert (held(str(host.root), host.missed), host.roll("two")) == ([], "current")
+    assert (fenced(host), host.roll("two")) == ([], "current")
 
 
 def test_only_a_rollback_to_a_set_starts_an_earlier_release_that_is_behind(host: Host):
@@ -545,6 +541,6 @@ def test_only_a_rollback_to_a_set_starts_an_earlier_release_that_is_behind(host:
     host.roll("two")
     with pytest.raises(TreeError, match="stopped and not rolled back"):
         host.call("activate", release=one)
-    assert not any(c["started"] for c in host.containers.values()) and held(str(host.root), host.missed) == ["api"]
+    assert not any(c["started"] for c in host.containers.values()) and fenced(host) == ["api"]
     host.call("activate", release=one, set="S1")
-    assert (running(host), held(str(host.root), host.missed)) == ({"api": one}, [])
+    assert (running(host), fenced(host)) == ({"api": one}, [])
