@@ -158,7 +158,8 @@ def main() -> t.NoReturn:
         list(tiers.values())[-1]["faults"] += [each.text for each in conditions.of_host(module.params["root"], 0)]
     directory = module.params["backups"]
     problems = backup_problems(directory, module.params["backup_tiers"])
-    module.exit_json(changed=False, tiers=tiers, backups=backups(directory), backup_problems=problems, former=former(), people=access.granted())
+    of_backups = {"backups": backups(directory), "backup_problems": problems}
+    module.exit_json(changed=False, tiers=tiers, former=former(), people=access.granted(), **of_backups)
 
 
 def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:

@@ -76,7 +76,7 @@ def in_a_rollout(log):
 
 
 def from_a_failed_command(log):
-    return "\n".join(summary.causes_of({"stderr": log}))
+    return "\n".join(summary.causes_of({"rc": 1, "stderr": log}, "Migrate", []))
 
 
 @pytest.mark.parametrize("show", [in_a_rollout, in_a_gate, in_a_copy, in_a_release_test, in_a_drill, from_a_failed_command])

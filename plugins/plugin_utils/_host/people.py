@@ -79,5 +79,6 @@ def kept_access(access: t.Mapping[str, Values], people: t.Mapping[str, t.Sequenc
         for name, has in granted.items():
             excess = excess_of(has, wanted.get(name))
             if excess and any(excess_of(has, other.get(name)) for other in access.values()):
-                found.append(f"{host}: {name} still has {excess}, because the host has missed a deployment. {deploy} removes it.")
+                cause = "because the host has missed a deployment"
+                found.append(f"{host}: {name} still has {excess}, {cause}. {deploy} removes it.")
     return found

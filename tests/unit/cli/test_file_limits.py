@@ -185,7 +185,8 @@ CHANGES = [
 def entries_of(tmp_path, monkeypatch, text):
     (tmp_path / "apps.yml").write_text(text)
     monkeypatch.setattr(edits, "file_of", lambda _inventory: tmp_path / "apps.yml")
-    return edits.Entries(types.SimpleNamespace(project=types.SimpleNamespace(directory=tmp_path), applications=list))
+    view = types.SimpleNamespace(own_applications=dict, presets={})
+    return edits.Entries(types.SimpleNamespace(project=types.SimpleNamespace(directory=tmp_path), view=lambda: view))
 
 
 def apply(entries, changes):
