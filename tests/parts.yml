@@ -145,7 +145,7 @@ growth:
 owner:
   run: >-
     pytest -m "not rare" tests/e2e/three_hosts/test_first_deployment.py tests/e2e/three_hosts/test_losses.py
-    tests/e2e/three_hosts/test_changes.py
+    tests/e2e/three_hosts/test_histories.py tests/e2e/three_hosts/test_changes.py
   lane: alone
   minutes: 43
   paths: [inventories/prod, inventories/README.md, examples/pipeline, roles/api, roles/frontend, roles/worker,
@@ -222,9 +222,9 @@ move:
   paths: [roles/move, programs/move, cli/corrente/commands/move.py, cli/corrente/new_servers.py,
           docs/guides/move-to-another-server.md]
 upgrade-projects:
-  run: pytest tests/e2e/upgrade/test_released_project.py
+  run: pytest tests/e2e/upgrade/test_released_project.py tests/e2e/upgrade/test_release_0_4.py
   lane: one-host
-  minutes: 13
+  minutes: 25
   rare: true
 growth-rare:
   run: pytest tests/e2e/one_host/test_growth.py tests/e2e/one_host/test_growth_with_an_address.py

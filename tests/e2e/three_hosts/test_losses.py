@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The owner's system loses a host, and then data."""
+"""The owner's system loses a host, and drills its restores."""
 
 import json
 
 import pytest
 
-from harness import demo, lab_hosts, load, pages, stores, support
+from harness import demo, lab_hosts, load, stores, support
 
 pytestmark = [pytest.mark.long, pytest.mark.tidy]
 
@@ -42,15 +42,6 @@ def test_a_drill_restores_every_store():
     report = json.loads(support.ssh(stores.keeper(), "ls /srv/platform/backup/reports/*.json | tail -n 1 | xargs cat"))
     assert (set(report["systems"]), report["wrong"]) == (stores.backed_up(), [])
     assert report["systems"]["minio"]["tables"] > 0 and "graph" in report["systems"]["mongodb"]["phases"]
-
-
-def test_a_deleted_insight_is_restored_by_the_runbook():
-    token, path = load.token(), "/api/v1/insights/deleted-by-mistake"
-    assert load.ask(token, "PUT", path, {"title": "kept"})[0] in (200, 201)
-    moment = stores.back_up()
-    assert load.ask(token, "DELETE", path)[0] == 204 and load.ask(token, "GET", path)[0] == 404
-    demo.typed(pages.command("docs/runbooks/data-lost.md", "platform.outbox", time=moment) + " --yes")
-    assert load.ask(token, "GET", path)[1]["title"] == "kept"
 
 
 @pytest.mark.rare

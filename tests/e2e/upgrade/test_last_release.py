@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A project that the last release has written and deployed works with this checkout, without an edit."""
 
+import json
 import re
 
 import pytest
@@ -9,24 +10,13 @@ from harness import notes_site, user_project
 
 pytestmark = pytest.mark.long
 
-RELEASE, VERSION, HOSTS = "c6f5911d", "0.4.0", {"released2": 76}
-RESTART_SECONDS, FREE_ADDRESS = 30, 77
+RELEASE, VERSION, HOSTS = "6e1bd402", "0.5.0", {"released2": 76}
 DATABASES = "docker ps -qf label=novacorrente.tier=postgresql; docker ps -qf label=novacorrente.tier=redis"
+RECORD = "cat /srv/platform/journal/desired.json"
 SNAPSHOTS = "find /srv/platform/backup/repositories -path '*/snapshots/*' -type f -printf '%f\\n'"
 
 
-def deploy_with_another_address(notes):
-    """As the release's comment in main.yml says: set a free address, and remove the settings below it."""
-    main = notes.project.inventory() / "group_vars/all/main.yml"
-    written, address = main.read_text(), f"{notes.site.address.rpartition('.')[0]}.{FREE_ADDRESS}"
-    main.write_text(re.sub(r"^platform_vip: .*\n(.+\n)+", f"platform_vip: {address}\n", written, flags=re.MULTILINE))
-    try:
-        return notes.refused("deploy")
-    finally:
-        main.write_text(written)
-
-
-def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restart_fails_requests(monkeypatch):
+def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch):
     with user_project.project("last-release", 1, "", HOSTS) as project:
         monkeypatch.setenv("E2E_COMMIT", RELEASE)
         notes = notes_site.Notes(project, HOSTS)
@@ -36,6 +26,10 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
         notes.corrente("deploy")
         with notes.unnoticed("before the upgrade"):
             pass
+        first_version, first_notes = notes.version(), set(notes.acknowledged)
+        notes.commit()
+        point = re.search(r"recovery point (\S+) of", notes.said("deploy"))[1]
+        assert notes.write(0)[0] == 200
         notes.corrente("backups", "--now")
         moment, backed_up, databases = notes.moment(), set(notes.acknowledged), notes.site.on_host(DATABASES)
         notes.corrente("backups", "postgresql", "--now")
@@ -44,22 +38,20 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
         monkeypatch.delenv("E2E_COMMIT")
         project.machine.install_command("wheel")
         assert f"version {VERSION}" not in notes.said("--version")
+        containers = notes.containers()
+        assert "is 'none'" in notes.refused("rollback", "web", "--to", "none")
+        assert len(json.loads(notes.site.on_host(RECORD))["apps"]["web"]["sets"]) == 2
+        assert notes.containers() == containers
+
         notes.reads = notes.writes = 1
         with notes.visited() as (reads, writes):
             shown = notes.said("deploy")
-        # The filter of the WAF's log has changed, which only a restart of the one edge host applies.
-        assert "edge: out of service during each restart" in shown, shown
-        report = notes.directory / re.search(r"Report: (\S+)/report\.html", shown)[1] / "report.md"
-        assert "Within its budget" in report.read_text(), shown
-        failed = [int(line.split()[2].rstrip(":")) for line in reads.failures + writes.failures]
-        print(f"the upgrade: {len(failed)} requests failed, and {len(reads.answers) + len(writes.answers)} did not")
-        assert max(failed, default=0) - min(failed, default=0) <= RESTART_SECONDS, reads.failures + writes.failures
+        print(shown)
+        reads.assert_none_failed("the upgrade, reads")
+        writes.assert_none_failed("the upgrade, writes")
         notes.assert_none_lost("the upgrade")
         assert notes.site.on_host(DATABASES) == databases
         assert "Nothing to change" in notes.said("plan")
-
-        with notes.unnoticed("the edits for a second edge host"):
-            assert "SITE_ADDRESS_CLOSED" in deploy_with_another_address(notes)
 
         services = notes.site.on_host("systemctl show --value --property=Unit 'platform-*.timer'").split()
         assert {"platform-certificates.service", "platform-backup@postgresql.service"} <= set(services)
@@ -71,3 +63,8 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
         used = set(re.findall(r"from snapshot ([0-9a-f]{8})", shown))
         assert len(used) == 3 and used <= old_snapshots, shown
         assert [set(names) for names in notes.stored().values()] == [backed_up] * 3
+
+        notes.corrente("rollback", "web", "--with-data", "--yes", "--point", point)
+        assert notes.version() == first_version
+        assert [set(names) for names in notes.stored().values()] == [first_notes] * 3
+        notes.corrente("status")
