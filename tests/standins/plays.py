@@ -44,6 +44,7 @@ def start_playbook(home: pathlib.Path, *words: str | pathlib.Path, **more: str) 
         # Messages stay on one line.
         "ANSIBLE_CALLBACK_RESULT_FORMAT": "json",
         "PLATFORM_PROGRESS_PATH": f"{home}/progress",
+        "PLATFORM_TEST_HELD": f"{home}/held",
         "PLATFORM_VAULT_PASSWORD_FILE": f"{home}/password",
         **more,
     }

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import os
 import pathlib
 import typing as t
 
@@ -15,8 +16,8 @@ from .._base import files
 from . import reconcile
 from .model import Desired, Host
 
-# Has a file for each application that waits for a restore.
-HELD = "/var/lib/platform-applications/held"
+# Has a file for each application that waits for a restore. The variable is for tests whose host is the controller.
+HELD = os.environ.get("PLATFORM_TEST_HELD") or "/var/lib/platform-applications/held"
 # Below the edge's directory. With the name of an application after it, the file turns on its maintenance page.
 PAGE = "run/api/held-"
 # The content of the files that an operation of the record has made. Those of a recovery are empty.
