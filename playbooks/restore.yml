@@ -55,7 +55,7 @@
         gather_subset: ["!all", "!min", local]
 
     - name: Check the backup, hold the applications, put the data into place, and start the applications
-      ansible.builtin.import_tasks: internal/tasks/restore.yml
+      ansible.builtin.import_tasks: internal/tasks/restore_data.yml
 
     - name: Keep the backup program's answer for later plays
       ansible.builtin.set_fact: {restore_done: "{{ rollout.result }}"}

@@ -7,5 +7,5 @@
 
 - name: Take the turns that have task files, and go on
   ansible.builtin.include_tasks: handed.yml
-  vars: {rollout_phase_file: restore.yml}
+  vars: {rollout_phase_file: restore_data.yml}
   when: lookup('novacorrente.platform.rollout', 'handed') | length > 0
