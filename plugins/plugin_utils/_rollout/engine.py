@@ -306,6 +306,9 @@ class Engine:
         record = self.run.record
         if not record.is_loaded:
             yield from self.reconciler.load({}, dry=True)
+        elif not self.run.back_to and set(self.hosts) - record.observed.keys():
+            # A host whose container engine was down may have been set up since.
+            yield from self.reconciler.load(record.written.as_dict())
         questions = turns.questions(self.tiers, self.platform.context(self.keeper).reported)
         yield Together([ask(host, asked) for host, asked in questions.items()])
         plan = record.rollout["plan"] = self.platform.plan()

@@ -32,12 +32,23 @@ def against_rollback(run: Run) -> list[str]:
     return found or list(filter(None, [run.record.rollout["refusal"]]))
 
 
+def unobserved(run: Run) -> list[str]:
+    """A deployment has to know a member's holds, and any run has to know its releases to make the first record."""
+    found = []
+    for name, planned in run.plan["tiers"].items():
+        is_needed = not run.back_to or name not in run.record.written.apps
+        if intent.is_recorded(run.catalog[name]) and is_needed and (planned["new"] or planned["roll"]):
+            hosts = [host for host in run.present(name) if run.staged(name, host) and host not in run.record.observed]
+            found += [f"What runs on {host} could not be checked. Run this again." for host in hosts]
+    return list(dict.fromkeys(found))
+
+
 def against(run: Run, origin: str, resumed: t.Collection[str], overwrites: bool) -> list[str]:
     """Returns why the plan must be refused. ``origin`` is this checkout's."""
     if "refusal" in run.record.rollout:
-        return against_rollback(run)
+        return unobserved(run) or against_rollback(run)
     changing = [name for name, planned in run.plan["tiers"].items() if planned["new"] or planned["roll"]]
-    found = [f"{name} {HELD}" for name in run.held(resumed) if name in changing]
+    found = unobserved(run) + [f"{name} {HELD}" for name in run.held(resumed) if name in changing]
     for name in () if overwrites or run.apart else changing:
         # Each job of CI or AWX has a new clone, which has not seen a rollback by another job.
         if withdrawn := intent.withdrawn_again(run, name, "" if origin == JOB else origin):
