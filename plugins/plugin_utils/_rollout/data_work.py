@@ -18,7 +18,7 @@ from .._backup.options import Options
 from .._backup.stores import RestorePlan
 from .._base.values import plain
 from .._catalog.catalog import Catalog
-from . import calls, operations, restarts, rollback
+from . import calls, intent, operations, restarts, rollback
 from .answers import Answer
 from .calls import Call
 from .engine import Engine
@@ -203,6 +203,8 @@ class DataWork:
             operations.go_on(draft, own, self.run.catalog, has_changed=False)
         elif not failed:
             operations.fence(draft, own)
+            for name in draft.apps.keys() & own.apps & self.run.catalog.keys():
+                intent.include_absent(draft.apps[name], self.run, name)
         is_written = yield from self.reconciler.write(draft)
         return own if is_written and not failed else None
 

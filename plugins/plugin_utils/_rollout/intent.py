@@ -64,6 +64,11 @@ def learn(desired: Desired, name: str, hosts: t.Mapping[str, Host], histories: t
                 one.releases.setdefault(host, each["release"])
 
 
+def include_absent(app: App, run: Run, name: str) -> None:
+    """A host that was off when the entry was made is not in it, so a change would not fence its member."""
+    app.hosts += [host for host in run.catalog[name]["hosts"] if host in run.off and host not in app.hosts + app.left]
+
+
 # Before the first change
 
 
@@ -169,6 +174,7 @@ def commit(desired: Desired, run: Run, origin: str) -> None:
             continue
         if run.back_to:
             return_to(app, name, origin)
+            include_absent(app, run, tier)
             continue
         if coming := next((each for each in app.coming if each.name == name), None):
             # No rollback is to lead to the mixture that a limited run has left.
