@@ -63,9 +63,14 @@ class Member:
     def kept(self):
         return sorted([*self.known_good, *self.undone], key=lambda each: each["set"], reverse=True)
 
+    @staticmethod
+    def image_of(release):
+        return release
+
     def history(self):
         releases = filter(None, [self.staged, *self.slots.values(), *(each["release"] for each in self.kept)])
-        return {"proven": self.known_good, "kept": self.kept, "release_images": {name: [name] for name in releases}}
+        images = {name: [self.image_of(name)] for name in releases}
+        return {"proven": self.known_good, "kept": self.kept, "release_images": images}
 
     def observed(self):
         seen = self.seen()
@@ -94,7 +99,7 @@ class Member:
         state, reasons = model.compare(Wanted(release, ["app"]), self.seen())
         slots = {"slot": self.here.slot if self.starts_first else "", "starts_first": self.starts_first}
         found = {"state": state, "reasons": reasons, "release": release, "current": self.here.release}
-        found["release_images"] = {release: [release], **self.history()["release_images"]}
+        found["release_images"] = self.history()["release_images"]
         return {**found, **slots, "proven": self.known_good, **more}
 
     def slot_for(self, release):
@@ -327,7 +332,7 @@ class World:
 
     def on_cleanup(self, _host, _dry, tiers, **_):
         for (tier, _host), member in self.members.items():
-            needed = {member.here.release, *(each["release"] for each in member.known_good)}
+            needed = set(map(member.image_of, [member.here.release, *(each["release"] for each in member.known_good)]))
             promise(tiers[tier] is None or needed <= set(tiers[tier]), "The cleaning would remove a kept image.")
         return {}
 

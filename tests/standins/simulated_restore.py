@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Drives a restore and a rollback with data against a model of the hosts, with a fault at one call.
 
-The hosts read the real shell commands. The backup program follows programs/backup/replacement.py and point_return.py.
-`restore` and `roll_back` stand for the two playbooks: what Ansible does there is a call too, and can fail.
+It has what histories.py lacks: two stores with different users, calls that fail, the check before the first stop,
+logins, images, and a backup program that outlives its connection. That follows programs/backup/replacement.py.
 """
 
 import dataclasses
@@ -10,36 +10,35 @@ import functools
 import json
 import re
 import shlex
-import types
 
-from simulated_hosts import promise
+from history_runs import Conductor
+from simulated_hosts import PASS, promise
+from simulation import Platform
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import HELD, PAGE
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile, stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, Desired, Host, ReleaseSet
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds, stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_rollback import DataRollback
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.restore import Restore
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import selected
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.strands import Strand, advance
 
 # The call fails. Its connection drops before it, or during it. It is made, and its host answers no more.
 # The controller is killed before it, or during it. What has begun on a host goes on there.
 FAULTS = ("fail", "drop", "cut", "hang", "kill", "kill after")
-BACKUP_HOST, EDGE, PASSWORD = "k", "e", "the-password"
-GROUPS = {"app": ["a", "b"], "edge": [EDGE], "backup": [BACKUP_HOST], "ops": ["a"]}
-GROUPS.update(mongodb=["d"], redis=["d"], neo4j=["d"])
-HOSTS = sorted({host for hosts in GROUPS.values() for host in hosts})
+BACKUP_HOST, EDGE, PASSWORD = "d", "d", "the-password"
+GROUPS = {"app": ["a", "b"], "ops": ["a"], **dict.fromkeys(("edge", "backup", "mongodb", "redis", "neo4j"), ["d"])}
 APPS = {
     "web": {"image": "r/web:1", "hosts": "app", "port": 80, "routes": ["/"], "uses": ["mongodb"]},
     "job": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["mongodb"]},
-    "chat": {"image": "r/chat:1", "hosts": "app", "port": 80, "routes": ["/chat/"], "uses": ["redis"]},
+    "chat": {"image": "r/chat:1", "hosts": "ops", "port": 80, "routes": ["/chat/"], "uses": ["redis"]},
 }
+APPS["web"].update(before_rollback="check", after_restore="fill")
+RELEASES = ["r2", "r1"]
 SHARING = {"apps": ["web", "job"], "data": {"mongodb": ["web", "job"]}}
 POINT = {**SHARING, "name": "r2", "sets": {"web": "r1", "job": "r1"}, "coming": {}}
 POINT.update(began=0, time=1, problems=[])
@@ -66,6 +65,10 @@ def printed(value):
     return {"stdout": json.dumps(value)}
 
 
+def entry_of(hosts):
+    return App(hosts, set="r2", sets=[ReleaseSet(name, dict.fromkeys(hosts, name)) for name in RELEASES], changed=1)
+
+
 class World:
     """``trouble`` is one of the backup program: `damaged` is found by a check, `no room` only by the restore before
     its first change, and `breaks` leaves the last store half replaced. A program that is `old` has no check.
@@ -74,37 +77,50 @@ class World:
     def __init__(self, trouble="", off=()):
         self.trouble, self.off = trouble, list(off)
         self.data = {"mongodb": LIVE, "redis": LIVE}
-        # By application and host, the release of each member that runs. A job runs unless it is marked.
-        self.running = {(app, host): "r2" for app in APPS for host in catalog()[app]["hosts"] if host not in off}
-        self.current, self.proven = dict(self.running), ["r2", "r1"]
-        self.marks, self.fenced, self.images, self.hooks = set(), set(), set(), []
+        # The record, as the lock hosts have it.
+        self.desired = Desired(1, {app: entry_of(catalog()[app]["hosts"]) for app in APPS})
+        # By application and host, each member's release and the generation at which it was started.
+        self.current = {(app, host): ("r2", 1) for app in APPS for host in catalog()[app]["hosts"]}
+        self.running = {member for member in self.current if member[1] not in off}
+        self.holds = {host: Host(has_edge=host == EDGE) for host in "abd"}
+        # What has followed the exchange of the data, in its order.
+        self.images, self.followed = set(), []
         self.points, self.graph = [POINT], LIVE
         # The stores that the backup program is replacing, and the run that has the lock.
-        self.at_work, self.lock = [], ""
+        self.at_work, self.lock, self.runs = [], "", 2
         self.is_checked, self.has_stopped = False, False
         # Hosts that answer no more, and those that have done so. No run can stop the members of the latter.
         self.silent, self.missed = set(), set()
         self.rolls_back = False
 
-    def is_marked(self, app, host):
-        return (host, f"{HELD}/{app}") in self.marks
+    @property
+    def held(self):
+        return {name for host in self.holds.values() for name in (*host.marks, *host.pages)}
 
-    def has_page(self, app):
-        return (EDGE, f"/srv/edge/{PAGE}{app}") in self.marks
+    def is_fenced(self, app, host):
+        return reconcile.why_fenced(self.desired.apps[app], host, *self.current[app, host])
 
     def serves(self):
-        has_all = all(member in self.running for member in self.current if member[0] != "job")
-        return has_all and not self.marks
+        members = [member for member in self.current if member[1] not in self.off]
+        return not self.held and all(member in self.running and not self.is_fenced(*member) for member in members)
+
+    def advice(self):
+        hosts = {host: Host.of(self.observed(host)) for host in self.holds if host not in self.off}
+        return reconcile.advice(reconcile.reconcile(self.desired, hosts))
 
     def check(self):
         promise(self.lock or not self.at_work, "the lock is free while the restore goes on")
-        for (app, host), release in self.current.items():
-            runs = not self.is_marked(app, host) if app == "job" else (app, host) in self.running
+        for app, entry in APPS.items():
+            is_held = app in self.held or not self.has_stopped
+            promise(self.data[entry["uses"][0]] != HALF or is_held, f"{app} is not held on data that are not whole")
+        for app, host in self.running:
             state = self.data[APPS[app]["uses"][0]]
-            if runs and host not in self.missed:
+            waits = app == "job" and (app in self.holds[host].marks or self.is_fenced(app, host))
+            if not waits and host not in self.missed:
                 promise(state != HALF, f"{app} runs on data that are not whole")
                 if self.rolls_back and app in SHARING["apps"]:
-                    promise((release == "r1") == (state == RESTORED), f"{app} runs on the data of another release")
+                    is_back = self.current[app, host][0] == "r1"
+                    promise(is_back == (state == RESTORED), f"{app} runs on the data of another release")
 
     def recover(self):
         """What an operator does before the next run: wait for the backup program, fix the cause, and free the lock."""
@@ -117,65 +133,77 @@ class World:
         promise(PASSWORD not in repr(call), "a login is in a command")
         promise(call.host not in self.off, "a host that is off was called")
         if call.module:
-            return getattr(self, f"do_{call.module}")(call.host, **call.arguments)
+            return getattr(self, f"do_{call.module}")(call.host, call.dry, **call.arguments) or {}
         if "platform-backup " in call.command:
             promise(call.host == BACKUP_HOST, "the backup program was called on another host")
             return self.program(shlex.split(call.command.partition("platform-backup ")[2]), call.given)
         return self.shell(call.host, call.command)
 
     def shell(self, host, command):
-        if "platform-backup-drill" in command or "journal/open" in command:
-            return {}
         if "restoring.json" in command:
             return printed({tier: {} for tier, state in self.data.items() if state == HALF})
-        if "recovery.json" in command:
-            return printed({})
         if command.startswith("docker image inspect"):
             self.images.add((host, command.split()[3]))
-        elif command.startswith("for file in"):
-            return {"stdout": "held" if any((host, word.rstrip(";")) in self.marks for word in command.split()) else ""}
-        elif command.startswith("rm -f"):
-            self.marks -= {(host, file) for file in shlex.split(command)[2:]}
-        elif files := re.findall(r"touch (\S+)", command):
-            self.disturb()
-            self.marks |= {(host, file) for file in files}
-        else:
-            (app,) = set(re.findall(r"(?:novacorrente\.tier=|platform-job-)(\w+)", command))
-            self.disturb()
-            promise(self.is_marked(app, host), f"{app} was stopped without its mark")
-            self.running.pop((app, host), None)
-        return {}
+        elif stopped := re.search(r"(?:novacorrente\.tier=|platform-job-)(\w+)", command):
+            promise(stopped[1] in self.holds[host].marks or host in self.missed, f"{stopped[1]} was stopped unmarked")
+            self.running -= {(stopped[1], host)} if stopped[1] != "job" else set()
+        return printed({}) if "recovery.json" in command else {}
 
-    def disturb(self):
-        promise(self.is_checked or self.trouble == "old", "something was stopped before the check had passed")
-        self.has_stopped = True
-
-    def do_rollout_lock(self, _host, state, run="", missed=None, **_more):
+    def do_rollout_lock(self, _host, _dry, state, desired=None, **_more):
         if state == "taken":
-            self.lock = "r3"
-            return {"since": 1, "run": self.lock}
-        self.fenced |= {(app, host) for host, apps in (missed or {}).items() for app in apps}
-        if state == "released":
-            self.lock = ""
-        return {"since": 1, "run": run}
+            self.runs += 1
+            self.lock = f"r{self.runs}"
+        if desired:
+            self.desired = Desired.of(stored.newest(self.desired.as_dict(), desired))
+        answer = {"since": self.runs, "run": self.lock}
+        self.lock = "" if state == "released" else self.lock
+        return {**answer, "desired": self.desired.as_dict()} if state == "taken" else answer
 
-    def do_hook(self, host, tier):
-        self.hooks.append(tier)
-        if tier == "neo4j":
+    def do_desired_state(self, host, dry, /, desired, closes=False, **_more):
+        own = self.holds[host]
+        for action in () if dry else reconcile.of_holds(Desired.of(desired), host, own, closes):
+            if action.kind == reconcile.OPEN:
+                own.marks.pop(action.name, None)
+                own.pages.pop(action.name, None)
+            elif action.kind == reconcile.CLOSE:
+                promise(self.is_checked or self.trouble == "old", "something was stopped before the check had passed")
+                own.marks[action.name] = self.has_stopped = True
+                own.pages.update({action.name: True} if own.has_edge else {})
+        return {"observed": self.observed(host), "histories": {}}
+
+    def observed(self, host):
+        members = {}
+        for app in (app for app in APPS if (app, host) in self.current):
+            (release, started), runs = self.current[app, host], (app, host) in self.running
+            members[app] = {"current": release, "running": [release] * runs, "is_up": runs, "stored": RELEASES}
+            members[app]["started"] = {release: started}
+        return {**dataclasses.asdict(self.holds[host]), "members": members}
+
+    def do_release(self, host, _dry, state, tier, release="", generation=0, **_more):
+        if state == "active":
+            promise(release == "r2" or (host, f"r/{tier}:{release}") in self.images, f"{host} lacks the image of {tier}")
+            self.current[tier, host] = release, generation
+            self.running.add((tier, host))
+            self.followed.append(tier)
+        images = {name: [f"r/{tier}:{name}"] for name in RELEASES}
+        return {"state": "current", "current": self.current[tier, host][0], "release_images": images}
+
+    def do_hook(self, _host, _dry, name, tier):
+        if (name, tier) == ("restored", "neo4j"):
             promise(self.data["mongodb"] == RESTORED, "the graph was rebuilt from data that are not restored")
             self.graph = RESTORED
-        else:
-            self.running[tier, host] = self.current[tier, host]
-        return {}
+            self.followed.append(tier)
 
-    def do_start(self, host, tier, release):
-        promise((host, f"r/{tier}:{release}") in self.images, f"{host} lacks the image of {tier}")
-        self.running[tier, host] = self.current[tier, host] = release
-        return {}
+    def do_app_command(self, _host, _dry, key, **_more):
+        self.followed.append(key)
 
-    def do_finish(self, _host):
-        self.proven = ["r1"]
-        return {}
+    def do_app_gate(self, *_given, **_more):
+        return PASS
+
+    def do_say(self, *_given, **_more):
+        """The histories follow the printed undo."""
+
+    do_cleanup = do_diagnostics = do_journal = do_say
 
     # The backup program
 
@@ -202,7 +230,7 @@ class World:
             return printed({} if self.is_checked else {"problem": "WRONG"})
         if self.trouble in ("damaged", "no room"):
             return printed({"unchanged": "FULL"})
-        aside = {**POINT, **request["aside"], "returned_to": request["point"]["name"], "undo": "r3"}
+        aside = {**POINT, **request["aside"], "returned_to": request["point"]["name"]}
         self.points = [aside, *self.points]
         return self.replace(list(request["point"]["data"])) or printed({"undo": aside, "days": 14})
 
@@ -211,9 +239,9 @@ class World:
 
     def replace(self, tiers):
         """The work is complete once its answer has arrived, or an operator has waited for it."""
-        for app, entry in APPS.items():
-            for host in set(catalog()[app]["hosts"]) & set(self.off) if entry["uses"][0] in tiers else ():
-                promise((app, host) in self.fenced, f"{app} would start on {host} when that returns")
+        for app, host in self.current:
+            if host in self.off and APPS[app]["uses"][0] in tiers:
+                promise(self.is_fenced(app, host), f"{app} would start on {host} when that returns")
         self.data.update(dict.fromkeys(tiers, HALF))
         self.at_work = tiers
         self.check()
@@ -223,15 +251,6 @@ class World:
         whole = self.at_work[:-1] if self.trouble == "breaks" else self.at_work
         self.data.update(dict.fromkeys(whole, RESTORED))
         self.at_work = []
-
-    def reported(self):
-        found = {}
-        for app in SHARING["apps"]:
-            kept = [{"set": name, "release": name} for name in ("r2", "r1")]
-            told = {"proven": [each for each in kept if each["set"] in self.proven], "kept": kept}
-            told["release_images"] = {name: [f"r/{app}:{name}"] for name in ("r1", "r2")}
-            found[app] = {host: {**told, "current": now} for (name, host), now in self.current.items() if name == app}
-        return found
 
 
 @dataclasses.dataclass
@@ -254,31 +273,28 @@ class Stores:
 class Attempt:
     """One run of a playbook. The ``fault`` comes at the call with the number ``at``."""
 
-    def __init__(self, world, options, fault="", at=-1, in_check_mode=False):
-        self.world, self.fault, self.at, self.in_check_mode = world, fault, at, in_check_mode
-        self.calls, self.was_killed = [], False
-        self.run = Run(selected(catalog()), {host: {} for host in HOSTS}, Record(), off=world.off)
-        self.stores = Stores(Options(confirm="test", to="newest", **options), world.off)
-        hosts = [host for host in HOSTS if host not in world.off]
-        self.engine = Engine(self, {app: catalog()[app] for app in SHARING["apps"]}, hosts, "a", probes=False)
-        self.given = self.engine, self.stores, BACKUP_HOST, in_check_mode
-
-    def context(self, _host):
-        variables = {"platform_root": "/srv", "platform_name": "test", "groups": GROUPS}
-        return types.SimpleNamespace(run=self.run, variables=variables)
-
-    def left_open(self, _host):
-        return False
-
-    def drive(self, flow):
+    def __init__(self, world, playbook, options, fault="", at=-1, in_check_mode=False):
+        self.world, self.fault, self.at, self.calls, self.was_killed = world, fault, at, [], False
+        platform = Platform(selected(catalog()), "", world.off)
+        self.run, self.engine = platform.run, Conductor(platform, platform.tiers, platform.hosts, "a", probes=False)
+        self.run.dry, self.engine.hands_over, world.rolls_back = in_check_mode, True, playbook == "roll_back"
+        given = self.engine, Stores(Options(confirm="test", to="newest", **options), world.off), BACKUP_HOST
+        if world.rolls_back:
+            work = DataRollback(*given, in_check_mode, app="web", point="", sharing={"web": SHARING})
+        else:
+            work = Restore(*given, in_check_mode, home="/srv/backup")
         try:
-            due = advance(Strand(flow), None, lambda _news: 0)
+            due = advance(Strand(self.play(work)), None, lambda _news: 0)
             while due:
                 strand, call = due.pop(0)
                 due += advance(strand, self.make(call), lambda _news: 0)
         except Killed:
             self.was_killed = True
-        return self
+
+    def play(self, work):
+        if (yield from self.engine.open()):
+            yield from self.engine.conduct(work.flow)
+            yield from self.engine.close()
 
     def make(self, call):
         world, fault = self.world, self.fault if len(self.calls) == self.at else ""
@@ -289,7 +305,7 @@ class Attempt:
             return dict(LOST)
         if fault == "fail":
             return failure("It has failed.")
-        if self.in_check_mode and not call.reads and call.module != "rollout_lock":
+        if self.run.dry and call.command and not call.reads:
             return {}
         answer = world.answer(call)
         if fault == "hang":
@@ -302,88 +318,44 @@ class Attempt:
             raise Killed
         return dict(LOST) if fault else answer
 
-    def on_members(self, module, tier, **more):
-        for host in catalog()[tier]["hosts"]:
-            if host not in self.world.off:
-                answer = yield Call(module, {"tier": tier, **more}, host=host)
-                if answer.get("failed"):
-                    self.engine.problem(f"{tier} on {host}: {answer['msg']}")
-
-    def run_hooks(self, tiers):
-        for tier in tiers:
-            yield from self.on_members("hook", tier)
-
-    def restore(self):
-        if not (yield from self.engine.open()):
-            return
-        flow = Restore(*self.given)
-        outcome = yield from flow.replace("/srv/backup")
-        yield from self.run_hooks(outcome.hooks)
-        yield from flow.end(outcome)
-        yield from self.engine.close(outcome.goes_on)
-
-    def roll_back(self):
-        self.world.rolls_back = True
-        if not (yield from self.engine.open()):
-            return
-        self.run.record.apply("", {"sharing": dict.fromkeys(SHARING["apps"], SHARING), "scope": SHARING["apps"]})
-        flow = DataRollback(*self.given, app="web", reported=self.world.reported(), environment="prod")
-        choice = yield from flow.choose("")
-        outcome = yield from flow.replace(choice)
-        yield from self.run_hooks(outcome.hooks)
-        if (yield from flow.give_up(outcome)):
-            return
-        # simulation.py has the rollout itself.
-        for app, releases in choice["releases"].items():
-            yield from self.on_members("start", app, release=next(iter(releases.values())))
-        yield from self.run_hooks(flow.following(choice))
-        if self.run.succeeded() and (yield Call("finish", host="a")).get("failed"):
-            self.engine.problem("The releases were not recorded.")
-        yield from flow.end(choice)
-        yield from self.engine.close()
-
-
-def attempt(world, playbook, options, *fault, **more):
-    made = Attempt(world, options, *fault, **more)
-    return made.drive(getattr(made, playbook)())
-
 
 def with_every_fault(playbook, options, trouble="", off=()):
     """Each run is repeated once its cause is removed. Returns the number of runs with a fault."""
-    count = len(attempt(World(trouble, off), playbook, options).calls)
+    count = len(Attempt(World(trouble, off), playbook, options).calls)
     for at in range(count):
         for fault in FAULTS:
             world = World(trouble, off)
-            first = attempt(world, playbook, options, fault, at)
             try:
-                check_ending(world, first, options)
+                check_ending(world, Attempt(world, playbook, options, fault, at), options)
                 check_repetition(world, playbook, options)
             except AssertionError as broken:
-                broken.add_note(f"{fault} at {first.calls[at]}")
+                broken.add_note(f"{fault} at call {at}, {Attempt(World(trouble, off), playbook, options).calls[at]}")
                 raise
     return count * len(FAULTS)
 
 
-def asked_tiers(options):
-    return options.get("tier", "mongodb").split(",")
+def is_restored(world, options):
+    return all(world.data[tier] == RESTORED for tier in options.get("tier", "mongodb").split(","))
 
 
 def check_ending(world, made, options):
     if made.was_killed:
         return
     if made.run.succeeded():
-        promise(all(world.data[tier] == RESTORED for tier in asked_tiers(options)), "success without the data")
+        promise(is_restored(world, options), "success without the data")
         promise(world.serves() or made.engine.warnings, "visitors are kept out although all is whole")
-    if world.marks:
+    if world.held:
         promise(made.run.problems() or made.engine.warnings, "nobody is told of the hold")
 
 
 def check_repetition(world, playbook, options):
     world.recover()
-    again = attempt(world, playbook, options)
+    again = Attempt(world, playbook, options)
     is_done = any("already" in problem for problem in again.run.problems())
-    promise(again.run.succeeded() or is_done, f"the repeated run has failed: {again.run.problems()}")
-    promise(all(world.data[tier] == RESTORED for tier in asked_tiers(options)), "the data are not back")
-    promise(world.graph == world.data["mongodb"], "the graph does not follow the data")
-    promise(world.serves(), "visitors are kept out although all is whole")
+    # Once the data are whole, the site opens. What has not started then is left to a deployment.
+    needs_deploy = not again.run.succeeded() and not world.held and world.advice() == [("deploy",)]
+    promise(again.run.succeeded() or is_done or needs_deploy, f"the repeated run has failed: {again.run.problems()}")
+    promise(is_restored(world, options), "the data are not back")
+    promise(world.graph == world.data["mongodb"] or needs_deploy, "the graph does not follow the data")
+    promise(world.serves() or needs_deploy, "visitors are kept out although all is whole")
     promise(not world.lock, "the lock stays")

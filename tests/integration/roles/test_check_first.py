@@ -9,8 +9,6 @@ from plays import HERE, NOWHERE, REPOSITORY, run_playbook, write_files
 
 POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"mongodb": ["job"]}}
 POINT.update(began=0, time=1, problems=[])
-# The marks of a hold are below /var/lib, which this test leaves alone.
-MARKING = '#!/bin/sh\ncase "$*" in *platform-applications*) echo hold >> {home}/done ;; *) exec /bin/{name} "$@" ;; esac\n'
 PROGRAM = """#!/bin/sh
 case "$*" in
   check*) cat > /dev/null; echo '{refusal}' >&2; exit 2 ;;
@@ -27,9 +25,8 @@ def platform(home, refusal, **more_hosts):
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis", "mongodb")}
     variables["mongodb_admin_password"] = "m"
     groups["redis"]["hosts"].update(more_hosts)
-    files = {f"bin/{name}": MARKING.format(name=name, home=home) for name in ("mkdir", "touch")}
-    files["bin/sync"] = "#!/bin/sh\n"
-    files["bin/systemctl"] = f'#!/bin/sh\ncase "$*" in *drill*) ;; stop*) echo stop >> {home}/done ;; esac\n'
+    noting = f'test ! -e {home}/held/job || echo hold >> {home}/done; echo stop >> {home}/done'
+    files = {"bin/systemctl": f'#!/bin/sh\ncase "$*" in *drill*) ;; stop*) {noting} ;; esac\n'}
     files["bin/docker"] = '#!/bin/sh\ncase "$*" in *gone*) echo manifest unknown >&2; exit 1 ;; esac\n'
     files["bin/platform-backup"] = PROGRAM.format(home=home, refusal=refusal, points=json.dumps({"points": [POINT]}))
     files.update({"done": "", "backup/repositories/backup/config": ""})
@@ -38,7 +35,8 @@ def platform(home, refusal, **more_hosts):
 
 def play(home, playbook, options):
     code, shown = run_playbook(home, f"playbooks/{playbook}.yml", "-e", f"restore_confirm=novacorrente {options}")
-    return code, shown, list(dict.fromkeys((home / "done").read_text().split()))
+    marked = ["hold"] * (home / "held").exists()
+    return code, shown, list(dict.fromkeys([*(home / "done").read_text().split(), *marked]))
 
 
 @pytest.mark.parametrize(
@@ -91,8 +89,7 @@ def test_a_database_waits_for_its_caller_on_another_host(tmp_path):
     apps["worker"] = {"image": "r/worker:1", "hosts": "app", "uses": ["db"]}
     groups = {"ops": {"hosts": {"ops1": {}}}, "app": {"hosts": {"app1": {}}}}
     hold = {"import_tasks": str(REPOSITORY / "playbooks/internal/tasks/hold.yml"), "vars": {"hold_apps": list(apps)}}
-    files = {f"bin/{name}": MARKING.format(name=name, home=tmp_path) for name in ("mkdir", "touch")}
-    files["bin/sync"] = "#!/bin/sh\n"
+    files = {}
     files["bin/docker"] = f"""#!/bin/sh
 case "$*" in
   ps*) echo "${{3##*=}} app" ;;

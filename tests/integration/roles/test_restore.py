@@ -55,11 +55,8 @@ def test_nothing_is_replaced_unless_the_applications_have_stopped(tmp_path, play
     apps = {"nightly": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis"]}}
     variables = {**HERE, "platform_root": str(tmp_path), "redis_admin_password": "r", "platform_apps": apps}
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis")}
-    # The marks of a hold are below /var/lib, which this test leaves alone.
-    programs = {f"bin/{name}": "#!/bin/sh\n" for name in ("touch", "sync")}
-    programs["bin/mkdir"] = '#!/bin/sh\ncase "$*" in *platform-applications*) ;; *) exec /bin/mkdir "$@" ;; esac\n'
     refusal = '[ "$*" != "stop platform-job-nightly.service" ] || { echo It hangs >&2; exit 1; }'
-    programs["bin/systemctl"] = f"#!/bin/sh\n{refusal}\n"
+    programs = {"bin/systemctl": f"#!/bin/sh\n{refusal}\n"}
     programs["bin/platform-backup"] = f"#!/bin/sh\ncat > {tmp_path}/input-of-$1\n"
     write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **programs})
     write_files(tmp_path, {"backup/repositories/backup/config": "", "redis/releases/one": ""})
@@ -75,10 +72,7 @@ def redis_platform(home, **more):
     secret = VaultLib().encrypt("the-secret", VaultSecret(PASSWORD.encode())).decode()
     variables = {**HERE, "platform_root": str(home), "redis_admin_password": {"__ansible_vault": secret}, **more}
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis")}
-    files = {f"bin/{name}": "#!/bin/sh\n" for name in ("touch", "sync", "systemctl")}
-    # The marks of a hold are below /var/lib, which these tests leave alone.
-    for name in ("mkdir", "rm"):
-        files[f"bin/{name}"] = f'#!/bin/sh\ncase "$*" in *platform-applications*) ;; *) exec /bin/{name} "$@" ;; esac\n'
+    files = {"bin/systemctl": "#!/bin/sh\n"}
     noting = f'echo "$PLATFORM_BACKUP_OUTPUT $*" >> {home}/asked\ncat > {home}/input\n'
     files["bin/platform-backup"] = f"#!/bin/sh\n{noting}echo Redis is back.\n"
     write_files(home, {"hosts.json": {"all": {"vars": variables, "children": groups}}, "asked": "", **files})
@@ -114,6 +108,7 @@ def test_nothing_is_replaced_unless_the_applications_in_a_cluster_have_stopped(t
     code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", asked)
     assert code != 0 and "ops1 could not be stopped: Cluster prod: " in shown, shown
     assert "--into-place" not in (tmp_path / "asked").read_text() and not (tmp_path / "journal/lock.json").exists()
+    assert not list((tmp_path / "held").iterdir())
 
 
 def test_a_restore_that_cannot_be_done_is_refused_before_the_lock(tmp_path: pathlib.Path) -> None:

@@ -4,21 +4,28 @@
 import json
 
 import pytest
-import yaml
-from plays import HERE, REPOSITORY, run_playbook, write_files
+from plays import HERE, run_playbook, write_files
 
 POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"mongodb": ["job"]}}
 POINT.update(began=0, time=1, problems=[])
 PROGRAM = """#!/bin/sh
 case "$2" in
-  *'"return"'*) cat > {home}/logins; echo '{answer}' ;;
+  *'"return"'*) cat > {home}/logins; ls {home}/held > {home}/marked; echo '{answer}' ;;
   *) echo '{points}' ;;
 esac
 """
-# The marks of a hold are below /var/lib, which this test leaves alone.
-MARKING = """#!/bin/sh
-case "$*" in *platform-applications*) echo {name} > {home}/mark ;; *) exec /bin/{name} "$@" ;; esac
+# It has one container, that of the release which Compose has started last.
+DOCKER = """#!/bin/sh
+cd {home}
+case "$*" in
+  *" up "*) test ! -e crashes || {{ echo It crashes >&2; exit 1; }}; basename "$5" > runs ;;
+  ps*) sed "s/RELEASE/$(cat runs)/" container ;;
+  inspect*Health*|inspect*State}}*) echo '["/job", 0, {{"Status": "running"}}]' ;;
+  inspect*) echo "/job $(date -u +%FT%T).0Z" ;;
+esac
 """
+LABELS = "novacorrente.tier=job,novacorrente.release=RELEASE,com.docker.compose.project=job"
+CONTAINER = {"Names": "job", "State": "running", "Status": "Up", "Labels": f"{LABELS},com.docker.compose.service=proxy"}
 UNDO = json.dumps({"undo": {**POINT, "name": "r3"}, "days": 14})
 
 
@@ -27,9 +34,8 @@ def platform(home, answer):
     variables = {**HERE, "platform_root": str(home), "platform_name": "test", "platform_apps": apps}
     variables["mongodb_admin_password"] = "the-secret"
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "mongodb")}
-    files = {f"bin/{name}": MARKING.format(name=name, home=home) for name in ("mkdir", "touch", "rm")}
-    files.update({"bin/sync": "#!/bin/sh\n", "bin/systemctl": "#!/bin/sh\n", "mark": ""})
-    files["bin/docker"] = '#!/bin/sh\ncase "$*" in *" up "*) echo It crashes >&2; exit 1 ;; esac\n'
+    files = {"bin/systemctl": "#!/bin/sh\n", "bin/docker": DOCKER.format(home=home), "container": CONTAINER}
+    files.update({"runs": "new", "marked": ""})
     files["bin/platform-backup"] = PROGRAM.format(home=home, answer=answer, points=json.dumps({"points": [POINT]}))
     record = {"images": [], "services": ["proxy"], "owner": "0", "slots": None}
     files.update({f"job/releases/{name}/.record": record for name in ("old", "new")})
@@ -39,41 +45,39 @@ def platform(home, answer):
     (home / "job/current").symlink_to("releases/new")
 
 
+def play(home, confirm="test"):
+    """Returns the exit code, the output, and whether the job was held during the exchange and is held now."""
+    asked = f"rollback_app=job restore_confirm={confirm} probe_reports={home}/reports/run"
+    code, shown = run_playbook(home, "playbooks/rollback_with_data.yml", "-vvv", "-e", asked)
+    assert "from 1970-01-01T00:00:00Z until now" in shown and not (home / "journal/lock.json").exists(), shown[-5000:]
+    assert "the-secret" not in shown and (not confirm or "the-secret" in (home / "logins").read_text())
+    return code, shown, ("job" in (home / "marked").read_text(), (home / "held/job").exists())
+
+
 @pytest.mark.parametrize(
-    ("confirm", "answer", "said", "mark"),
+    ("confirm", "answer", "said", "held"),
     [
-        pytest.param("", "", "-e restore_confirm=test", "", marks=pytest.mark.rare),
-        ("test", '{"unchanged": "FULL: no room"}', "keep their releases and data", "rm"),
-        pytest.param("test", "FAILED: partly restored", "keep their maintenance page", "touch", marks=pytest.mark.rare),
-        ("test", UNDO, "--with-data --point r3", "touch"),
+        pytest.param("", "", "-e restore_confirm=test", (False, False), marks=pytest.mark.rare),
+        ("test", '{"unchanged": "FULL: no room"}', "keep their releases and data", (True, False)),
+        pytest.param("test", "FAILED: partly restored", "--with-data --point r2`", (True, True), marks=pytest.mark.rare),
     ],
-    ids=["not confirmed", "nothing replaced", "half replaced", "no start"],
+    ids=["not confirmed", "nothing replaced", "half replaced"],
 )
-def test_the_hold_stays_only_if_data_were_replaced(tmp_path, confirm, answer, said, mark):
+def test_the_hold_stays_only_if_data_may_be_half_replaced(tmp_path, confirm, answer, said, held):
     platform(tmp_path, answer)
-    asked = f"rollback_app=job restore_confirm={confirm} probe_reports={tmp_path}/reports/run"
-    code, shown = run_playbook(tmp_path, "playbooks/rollback_with_data.yml", "-vvv", "-e", asked)
-    assert code != 0 and said in shown and "from 1970-01-01T00:00:00Z until now" in shown, shown[-5000:]
-    assert ("It crashes" in shown) == ("undo" in answer), shown[-5000:]
-    assert (tmp_path / "mark").read_text().strip() == mark and not (tmp_path / "journal/lock.json").exists()
-    assert "the-secret" not in shown and (not confirm or "the-secret" in (tmp_path / "logins").read_text())
+    code, shown, found = play(tmp_path, confirm)
+    assert code != 0 and said in shown and found == held, shown[-5000:]
+    assert (tmp_path / "runs").read_text().strip() == "new"
 
 
-def test_the_hold_ends_after_the_start_of_the_old_release(tmp_path):
-    """The start itself needs real containers, and is left out."""
+@pytest.mark.parametrize("crashes", [False, True])
+def test_the_hold_ends_after_the_start_of_the_old_release(tmp_path, crashes):
     platform(tmp_path, UNDO)
-    folder = REPOSITORY / "playbooks"
-    plays = yaml.safe_load((folder / "rollback_with_data.yml").read_text())
-    plays = [play for play in plays if play.get("import_playbook") not in ("internal/recall.yml", "internal/roll.yml")]
-    for play in plays:
-        if "import_playbook" in play:
-            play["import_playbook"] = str(folder / play["import_playbook"])
-        else:
-            del play["vars_files"]
-    write_files(tmp_path, {"play.json": plays})
-    code, shown = run_playbook(tmp_path, tmp_path / "play.json", "-e", "rollback_app=job restore_confirm=test")
-    assert code == 0 and "--with-data --point r3" in shown, shown[-5000:]
-    assert (tmp_path / "mark").read_text().strip() == "rm" and not (tmp_path / "journal/lock.json").exists()
+    write_files(tmp_path, {"crashes": ""} if crashes else {})
+    code, shown, held = play(tmp_path)
+    assert (code != 0, held) == (crashes, (True, False)) and "--with-data --point r3" in shown, shown[-5000:]
+    assert ("It crashes" in shown, "deploy`" in shown) == (crashes, crashes), shown[-5000:]
+    assert (tmp_path / "runs").read_text().strip() == ("new" if crashes else "old")
 
 
 @pytest.mark.parametrize(("app", "key"), [("job", "point"), ("other", "refusal")])

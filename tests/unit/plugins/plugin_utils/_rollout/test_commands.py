@@ -5,8 +5,6 @@ import pytest
 import simulation
 from simulated_hosts import World
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import turns
-
 ROLLBACK = ""
 SHOWN = ("active", "retired", "reverted", "final")
 
@@ -58,12 +56,3 @@ def test_the_next_run_repeats_an_after_deploy_that_failed():
     again = simulation.Attempt(world, 1)
     assert again.run("new").succeeded()
     assert [call.arguments["key"] for call in again.made if call.module == "app_command"] == ["after_deploy"]
-
-
-@pytest.mark.parametrize(("scope", "expected"), [([], ["before_rollback"]), (["web"], [])], ids=["alone", "with data"])
-def test_a_rollback_with_data_does_not_check_the_newer_data(scope, expected):
-    catalog = simulation.catalog_of("all commands")
-    run = simulation.Attempt(World(catalog, []), 0).run(ROLLBACK)
-    run.record.scope = scope
-    found = [step for phase in ("plan", "expand", "migrate") for step in turns.migration(run, catalog["web"], phase)]
-    assert [step.key for step in found] == expected

@@ -6,9 +6,9 @@ import types
 import pytest
 from applications import surveyed
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import HELD
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_work import DataWork
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.flows import Together
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reconciler import Reconciler
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
 
@@ -42,8 +42,11 @@ def flow_with_answers(flow):
 def test_pods_are_marked_and_stopped_after_their_callers(off, acting):
     catalog, problems = surveyed(GROUPS, platform_apps=APPS, platform_kubernetes={"prod": {"addresses": ["192.0.2.1"]}})
     run, present = Run(catalog, {}, Record(), off=off), [host for host in "ado" if host not in off]
-    engine = types.SimpleNamespace(run=run, everybody=present, root_of=lambda _host: "/srv")
-    calls = list(calls_of(DataWork(engine, types.SimpleNamespace(catalog=catalog), "d").hold(list(APPS))))
-    assert problems == [] and [call.host for call in calls if f"touch {HELD}/shop" in call.command] == [acting]
-    stops = [(call.arguments.get("tier", "front"), call.host) for call in calls if "touch" not in call.command]
-    assert stops == [("pod", acting), ("front", "a"), ("shop", acting)]
+    context = types.SimpleNamespace(variables={"platform_root": "/srv"})
+    reconciler = Reconciler(run, present, lambda _host: context, [])
+    engine = types.SimpleNamespace(run=run, everybody=present, reconciler=reconciler)
+    calls = list(calls_of(DataWork(engine, types.SimpleNamespace(catalog=catalog), "d").hold(list(APPS), [])))
+    marks, stops = calls[: len(present)], calls[len(present) :]
+    assert problems == [] and [call.host for call in marks if call.arguments["closes"]] == present
+    stopped = [(call.arguments.get("tier", "front"), call.host) for call in stops]
+    assert stopped == [("pod", acting), ("front", "a"), ("shop", acting)]

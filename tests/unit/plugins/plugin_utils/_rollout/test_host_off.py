@@ -7,8 +7,11 @@ import pytest
 from simulated_hosts import CRASHES, World
 from simulation import Attempt, catalog_of
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import lock_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, plan, roll_call, rollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.adoption import adopted
 
 KNOWN = {"stdout": "Welcome\n" + json.dumps({"lock_hosts": ["a", "b", "c"], "addresses": {"c": "192.0.2.3"}})}
 OFF = {"lost": True, "stderr": "ssh: connect to host 192.0.2.3 port 22: No route to host"}
@@ -61,14 +64,36 @@ def running(world):
 
 
 @pytest.mark.parametrize("off", "abc")
-def test_a_deployment_and_its_rollback_note_what_the_host_misses_before_they_change_anything(off):
+def test_a_host_that_misses_a_deployment_is_fenced_until_the_rollback(off):
     world = World(catalog_of("three hosts"), [])
-    for release, back_to, expected in (("new", "", "new"), ("", "run-0002", "old")):
+    # It makes the record while all hosts are on.
+    attempt(world, "old")
+    for release, expected, cause in (("new", "new", reconcile.MISSED_ROLLOUT), ("", "old", "")):
         run, made = attempt(world, release, off)
         assert run.succeeded() and running(world) == {**dict.fromkeys("abc", expected), off: "old"}
-        noted = next(number for number, call in enumerate(made) if "missed" in call.arguments)
-        assert made[noted].arguments["missed"] == {off: {"web": {"time": 0, "set": back_to}}}
+        assert world.members["web", off].fence("old") == cause
+        writes = [call.module == "rollout_lock" and "desired" in call.arguments for call in made]
+        noted = writes.index(True)
+        assert set(made[noted].arguments["desired"]["apps"]["web"]["coming"][0]["releases"].values()) == {expected}
         assert not any(call.module == "app_command" or call.arguments.get("state") == "active" for call in made[:noted])
+
+
+@pytest.mark.parametrize("release", ["new", ""], ids=["a deployment", "a rollback"])
+def test_a_host_that_misses_the_first_run_with_a_record_is_fenced(release):
+    world = World(catalog_of("three hosts"), [])
+    assert attempt(world, release, "c")[0].succeeded()
+    assert world.members["web", "c"].fence("old") == reconcile.MISSED_ROLLOUT
+
+
+def test_a_rollback_stops_the_member_that_never_had_the_release():
+    world = World(catalog_of("three hosts"), [])
+    attempt(world, "new", "c")
+    attempt(world, "newer")
+    world.check_serving = lambda: None
+    run, _made = attempt(world, "")
+    assert world.running() == {"new"} and not world.members["web", "c"].slots and world.is_tidy()
+    assert not run.succeeded() and run.record.advice == [["deploy"]]
+    assert attempt(world, "new")[0].succeeded() and running(world) == dict.fromkeys("abc", "new")
 
 
 def test_a_bad_release_is_rolled_back_without_the_host():
@@ -90,40 +115,44 @@ def member(current, proven, undone=()):
     def sets(pairs):
         return [{"set": name, "release": release} for name, release in sorted(pairs, reverse=True)]
 
-    return {"state": "current", "current": current, "proven": sets(proven), "kept": sets([*proven, *undone])}
+    found = {"state": "current", "current": current, "proven": sets(proven), "kept": sets([*proven, *undone])}
+    return {**found, "release_images": {release: [release] for _name, release in (*proven, *undone)}}
+
+
+def rolled_back(told):
+    """Returns the set and the releases to which a rollback of an application leads, and its facts by host."""
+    reported, desired = {"web": told}, Desired(apps={"web": adopted(told, is_app=True)})
+    chosen, catalog = rollback.target(reported, desired), catalog_of("three hosts")
+    facts = {host: rollback.member_facts(catalog, reported, desired, chosen, host) for host in told}
+    return chosen.name, chosen.sets["web"].releases, facts
 
 
 def test_no_rollback_leads_to_a_release_that_was_withdrawn_while_the_host_was_off():
     stayed = member("v1", [("0", "v0"), ("1", "v1"), ("3", "v1")], undone=[("2", "bad")])
     returned = member("v1", [("0", "v0"), ("1", "v1"), ("2", "bad"), ("3", "v1")])
-    chosen = rollback.target({"web": {"a": stayed, "c": returned}})
-    assert chosen == {"set": "0", "tiers": {"web": {"a": "v0", "c": "v0"}}}
+    assert rolled_back({"a": stayed, "c": returned})[:2] == ("0", {"a": "v0", "c": "v0"})
 
 
-def test_a_member_that_never_had_the_release_keeps_its_own_and_says_so():
-    stayed = member("v3", [("1", "v1"), ("2", "v2"), ("3", "v3")])
-    reported = {"web": {"a": stayed, "c": member("v3", [("1", "v1"), ("4", "v3")])}}
-    reported["web"]["c"]["kept"][0]["caught_up_from"] = "1"
-    assert rollback.target(reported) == {"set": "2", "tiers": {"web": {"a": "v2"}}}
-    facts = rollback.rollback_facts(catalog_of("three hosts"), reported, "c")
-    assert facts["rollout_younger"] == ["web"] and "keeps its release" in facts["rollout_problems"][0]
+def test_a_member_that_never_had_the_release_is_left_out():
+    stayed, late = member("v3", [("1", "v1"), ("2", "v2"), ("3", "v3")]), member("v3", [("1", "v1"), ("4", "v3")])
+    late["kept"][0]["caught_up_from"] = "1"
+    name, releases, facts = rolled_back({"a": stayed, "c": late})
+    assert (name, releases, facts["c"]["app_web_release"]["state"]) == ("2", {"a": "v2"}, "outside")
 
 
 def test_members_that_were_unchanged_while_one_caught_up_roll_back_with_it():
     stayed = member("v3", [("1", "v1"), ("2", "v2"), ("4", "v3")])
-    reported = {"web": {"a": stayed, "c": member("v3", [("1", "v1"), ("3", "v2"), ("4", "v3")])}}
-    reported["web"]["c"]["kept"][1]["caught_up_from"] = "1"
-    assert rollback.target(reported) == {"set": "3", "tiers": {"web": {"a": "v2", "c": "v2"}}}
-    assert rollback.rollback_facts(catalog_of("three hosts"), reported, "a")["rollout_problems"] == []
+    late = member("v3", [("1", "v1"), ("3", "v2"), ("4", "v3")])
+    late["kept"][1]["caught_up_from"] = "1"
+    name, releases, facts = rolled_back({"a": stayed, "c": late})
+    assert (name, releases, facts["a"]["rollout_problems"]) == ("2", {"a": "v2", "c": "v2"}, [])
 
 
 @pytest.mark.parametrize(("has", "state"), [("1", "new"), ("0", "outside")])
 def test_a_rollback_starts_a_member_that_is_behind_only_if_that_has_the_release(has, state):
-    held = {**member(f"v{has}", [(has, f"v{has}")]), "state": "new", "behind": True}
-    reported = {"web": {"a": member("v2", [("0", "v0"), ("1", "v1"), ("2", "v2")]), "c": held}}
-    assert rollback.target(reported)["tiers"]["web"]["a"] == "v1"
-    facts = rollback.rollback_facts(catalog_of("three hosts"), reported, "c")
-    assert (facts["app_web_release"]["state"], facts["rollout_problems"]) == (state, [])
+    held = {**member(f"v{has}", [(has, f"v{has}")]), "state": "new", "behind": True, "running": []}
+    _name, releases, facts = rolled_back({"a": member("v2", [("0", "v0"), ("1", "v1"), ("2", "v2")]), "c": held})
+    assert (releases["a"], facts["c"]["app_web_release"]["state"], facts["c"]["rollout_problems"]) == ("v1", state, [])
 
 
 @pytest.mark.parametrize(("policy", "is_refused"), [("strict", True), ("no_worse", False)])

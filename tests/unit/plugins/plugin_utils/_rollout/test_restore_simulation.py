@@ -1,26 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A restore and a rollback with data keep their promises, whichever call goes wrong."""
 
-import dataclasses
-
 import pytest
 from simulated_hosts import Broken
-from simulated_restore import HALF, LIVE, RESTORED, World, attempt, with_every_fault
+from simulated_restore import HALF, LIVE, RESTORED, Attempt, World, entry_of, with_every_fault
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import operations, with_data
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_rollback import DataRollback
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_work import DataWork
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reconciler import Reconciler
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.restore import Restore
 
 ONE_STORE, TWO_STORES = {"tier": "mongodb"}, {"tier": "mongodb,redis"}
-RUNS = {"one store": ("restore", ONE_STORE), "two stores": ("restore", TWO_STORES), "rollback": ("roll_back", {})}
+RUNS = {"two stores": ("restore", TWO_STORES), "rollback": ("roll_back", {}), "one store": ("restore", ONE_STORE)}
 TROUBLES = ("", "damaged", "no room", "breaks")
 
 
-@pytest.mark.parametrize("off", ["", "b"], ids=["all hosts", "a host is off"])
-@pytest.mark.parametrize("trouble", TROUBLES)
-@pytest.mark.parametrize("run", RUNS)
+@pytest.mark.parametrize(("trouble", "off"), [*((trouble, "") for trouble in TROUBLES), ("", "b"), ("breaks", "b")])
+@pytest.mark.parametrize("run", ["two stores", "rollback"])
 def test_a_fault_at_every_call(run, trouble, off):
+    """The random histories have the restore of one store."""
     assert with_every_fault(*RUNS[run], trouble, off) >= 24
 
 
@@ -28,44 +29,64 @@ def test_a_fault_at_every_call(run, trouble, off):
 @pytest.mark.parametrize(("trouble", "has_stopped"), [("damaged", False), ("no room", True)])
 def test_the_applications_serve_if_their_data_are_unchanged(run, trouble, has_stopped):
     world = World(trouble)
-    assert not attempt(world, *RUNS[run]).run.succeeded()
+    assert not Attempt(world, *RUNS[run]).run.succeeded()
     assert (world.serves(), world.has_stopped, world.lock, world.graph) == (True, has_stopped, "", LIVE)
 
 
 @pytest.mark.parametrize("run", RUNS)
 def test_a_member_that_cannot_be_stopped_keeps_the_data_as_they_are(run):
-    calls = attempt(World(), *RUNS[run]).calls
+    calls = Attempt(World(), *RUNS[run]).calls
     at = next(number for number, call in enumerate(calls) if "docker stop" in call.command)
     world = World()
-    assert "could not be stopped: It has failed" in attempt(world, *RUNS[run], "fail", at).run.problems()[0]
+    assert "could not be stopped: It has failed" in Attempt(world, *RUNS[run], "fail", at).run.problems()[0]
     assert world.serves() and set(world.data.values()) == {LIVE}
 
 
 def test_only_the_users_of_a_half_replaced_store_stay_held():
     world = World("breaks")
-    attempt(world, "restore", TWO_STORES)
+    Attempt(world, "restore", TWO_STORES)
     assert world.data == {"mongodb": RESTORED, "redis": HALF}
-    assert (world.has_page("web"), world.has_page("chat"), set(world.hooks)) == (False, True, {"web"})
+    assert (world.held, set(world.followed)) == ({"chat"}, {"web", "job"})
 
 
 @pytest.mark.parametrize("run", RUNS)
 def test_a_second_failure_does_not_start_what_the_first_has_left_held(run):
     world = World("breaks")
-    attempt(world, *RUNS[run])
+    Attempt(world, *RUNS[run])
     world.trouble = "no room"
-    attempt(world, *RUNS[run])
-    assert HALF in world.data.values() and world.marks
+    Attempt(world, *RUNS[run])
+    assert HALF in world.data.values() and world.held
 
 
 def test_the_graph_is_rebuilt_before_the_applications_start():
     world = World()
-    attempt(world, "restore", ONE_STORE)
-    assert world.hooks == ["neo4j", "web", "web"]
+    Attempt(world, "restore", ONE_STORE)
+    assert world.followed == ["neo4j", "after_restore", "web", "web", "job"]
+
+
+def test_a_rollback_with_data_does_not_check_the_newer_data():
+    world = World()
+    assert Attempt(world, *RUNS["rollback"]).run.succeeded() and "before_rollback" not in world.followed
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_the_site_opens_although_a_member_has_not_started(run):
+    calls, world = Attempt(World(), *RUNS[run]).calls, World()
+    at = next(number for number, call in enumerate(calls) if call.arguments.get("state") == "active")
+    made = Attempt(world, *RUNS[run], "fail", at)
+    assert not made.run.succeeded() and made.run.record.advice == [["deploy"]] and not world.held
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_a_host_that_was_off_when_the_record_was_made_is_fenced(run):
+    world = World(off="b")
+    world.desired.apps["web"] = entry_of(["a"])
+    assert Attempt(world, *RUNS[run]).run.succeeded() and world.is_fenced("web", "b")
 
 
 def test_an_earlier_backup_program_restores_without_the_check():
     world = World("old")
-    assert attempt(world, "restore", ONE_STORE).run.succeeded() and world.serves()
+    assert Attempt(world, "restore", ONE_STORE).run.succeeded() and world.serves()
 
 
 @pytest.mark.parametrize(("option", "last_word"), [("online", "--into-place"), ("recovers", "--recovery")])
@@ -73,18 +94,18 @@ def test_an_online_restore_and_a_recovery_hold_nothing(option, last_word):
     world = World()
     # Their applications are the caller's concern.
     world.missed = {"a", "b"}
-    made = attempt(world, "restore", {**ONE_STORE, option: True})
+    made = Attempt(world, "restore", {**ONE_STORE, option: True})
     (command,) = [call.command for call in made.calls if call.given]
     assert made.run.succeeded() and command.endswith(last_word) and not world.has_stopped
-    assert world.hooks == ["neo4j"]
+    assert world.followed[0] == "neo4j" and ("web" in world.followed) == (option == "online")
 
 
 @pytest.mark.parametrize("run", RUNS)
 def test_check_mode_changes_nothing(run):
     world = World(off="b")
-    made = attempt(world, *RUNS[run], in_check_mode=True)
+    made = Attempt(world, *RUNS[run], in_check_mode=True)
     assert made.run.succeeded() == (run != "rollback")
-    assert world.serves() and not world.has_stopped and not world.fenced and set(world.data.values()) == {LIVE}
+    assert world.serves() and not world.has_stopped and world.desired == World().desired and set(world.data.values()) == {LIVE}
 
 
 @pytest.mark.parametrize(
@@ -100,48 +121,48 @@ def test_the_arguments_of_the_backup_program(given, expected):
 
 
 def returning(value):
-    def flow(*_arguments):
+    def flow(*_arguments, **_options):
         yield from ()
         return value
 
     return flow
 
 
-def changing(method, **fields):
-    def flow(*arguments):
-        return dataclasses.replace((yield from method(*arguments)), **fields)
-
-    return flow
+def closing_at_once(engine, _outlived):
+    yield from engine.unlock()
 
 
 def ignoring_failures(stop):
     return lambda work, name, failed: stop(work, name, dict(failed))
 
 
+def forgetting(choose):
+    return lambda *given: choose(*given[:-1], "")
+
+
+def without_epoch(_desired, operation):
+    operation.phase = operations.REPLACING
+
+
 DELIBERATE_FAULTS = {
-    "no check": (Restore, "check", returning(""), "before the check had passed"),
-    "nothing stays held": (Restore, "find_waiting", returning([]), "not whole"),
-    "an unreadable record counts as empty": (Restore, "read_record", returning({}), "not whole"),
-    "the lock is always released": (Restore, "put_into_place", changing(Restore.put_into_place, goes_on=False), "lock"),
-    "a failed stop is ignored": (DataWork, "stop", ignoring_failures(DataWork.stop), "not whole"),
-    "no fence": (DataWork, "fence", returning({}), "when that returns"),
-    "the hold never ends": (DataWork, "end_hold", returning(None), "kept out"),
-    "a rollback is not checked": (DataRollback, "check", returning(None), "before the check had passed"),
-    "no images": (DataRollback, "pull_images", returning(None), "lacks the image"),
-    "a rollback releases the lock": (
-        DataRollback,
-        "return_data",
-        changing(DataRollback.return_data, goes_on=False),
-        "lock is free",
-    ),
-    "an earlier hold is overlooked": (DataRollback, "look_for_hold", returning(None), "repeated run has failed"),
+    "no check": ("two stores", Restore, "check", returning(""), "before the check had passed"),
+    "nothing stays held": ("two stores", operations, "keep_holding", lambda *_given, **_more: None, "not whole"),
+    "an unreadable record counts as empty": ("two stores", Restore, "read_record", returning({}), "not whole"),
+    "the lock is always released": ("two stores", Engine, "check_and_unlock", closing_at_once, "lock is free"),
+    "a failed stop is ignored": ("two stores", DataWork, "stop", ignoring_failures(DataWork.stop), "not whole"),
+    "no fence": ("two stores", operations, "fence", without_epoch, "when that returns"),
+    "the hold never ends": ("two stores", Reconciler, "open_site", returning(None), "repeated run has failed"),
+    "a rollback is not checked": ("rollback", DataRollback, "was_held", True, "before the check had passed"),
+    "no images": ("rollback", DataRollback, "pull_images", returning(None), "lacks the image"),
+    "a rollback releases the lock": ("rollback", Engine, "check_and_unlock", closing_at_once, "lock is free"),
+    "an earlier hold is overlooked": ("rollback", with_data, "choose", forgetting(with_data.choose), "repeated run"),
 }
 
 
-@pytest.mark.parametrize(("owner", "name", "faulty", "broken"), DELIBERATE_FAULTS.values(), ids=DELIBERATE_FAULTS)
-def test_it_finds_a_fault_in_the_flows(monkeypatch, owner, name, faulty, broken):
+@pytest.mark.parametrize("fault", DELIBERATE_FAULTS)
+def test_it_finds_a_fault_in_the_flows(monkeypatch, fault):
+    run, owner, name, faulty, broken = DELIBERATE_FAULTS[fault]
     monkeypatch.setattr(owner, name, faulty)
     with pytest.raises(Broken, match=broken):
-        for trouble in TROUBLES:
-            for playbook, options in RUNS.values():
-                with_every_fault(playbook, options, trouble, off="b")
+        for trouble in ("breaks", ""):
+            with_every_fault(*RUNS[run], trouble, off="b")

@@ -5,7 +5,7 @@ import dataclasses
 
 import pytest
 import simulation
-from simulated_hosts import CRASHES, ERRS, UNMIGRATED, UNREADY, Broken
+from simulated_hosts import CRASHES, ERRS, FAIL, UNMIGRATED, UNREADY, Broken, Member
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
@@ -23,7 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sta
 ROLLBACK = ""
 KILLS = ("kill", "kill after", "hang")
 AROUND = {"rollout_lock taken", "rollout_lock renewed", "rollout_lock released", "command", "app_gate preflight"}
-AROUND |= {"probe_program start", "probe_program baseline", "probe_program stop"}
+AROUND |= {"probe_program start", "probe_program baseline", "probe_program stop", "desired_state"}
 SWITCH = {"release active", "app_gate after", "haproxy_server drained", "haproxy_server ready"}
 PASSED = {"release retired", "app_gate final", "release proven"}
 
@@ -134,10 +134,21 @@ def test_a_backup_host_that_is_down_does_not_stop_a_migration():
     assert "new" in world.migrated and "the backup host cannot be reached" in run.notes()[0]
 
 
-def test_after_deploy_has_a_recovery_point_although_the_image_stays():
-    run = simulation.Attempt(simulation.World(simulation.catalog_of("a backfill"), []), 0).run("new")
-    run.staged("web", "a")["release_images"] = {"old": ["web:1"], "new": ["web:1"]}
-    assert turns.points.may_migrate(run, "web")
+@pytest.mark.parametrize(("platform", "has_point"), [("a backfill", True), ("stop first", False)])
+def test_after_deploy_has_a_recovery_point_although_the_image_stays(monkeypatch, platform, has_point):
+    monkeypatch.setattr(Member, "image_of", staticmethod(lambda _release: "web:1"))
+    attempt = simulation.Attempt(simulation.World(simulation.catalog_of(platform), []), 0)
+    assert attempt.run("new").succeeded()
+    assert any("platform-backup" in call.command for call in attempt.made) == has_point
+
+
+@pytest.mark.parametrize("wanted", ["new", ROLLBACK])
+def test_the_first_record_is_not_made_without_a_host_that_cannot_be_observed(wanted):
+    world = simulation.World(simulation.catalog_of("three hosts"), [])
+    observe = world.on_desired_state
+    world.on_desired_state = lambda own, *given, **more: FAIL if own == "c" else observe(own, *given, **more)
+    run = simulation.Attempt(world, 0).run(wanted)
+    assert "on c could not be checked" in run.plan["refused"][0] and world.running() == {"old"}
 
 
 def without_lock(planned):
