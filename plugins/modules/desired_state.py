@@ -75,7 +75,6 @@ histories:
   type: dict
 """
 
-import dataclasses
 import os
 import typing as t
 
@@ -84,7 +83,7 @@ from ansible.module_utils.basic import AnsibleModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import EngineError
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation, stored
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, as_json
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks
 
 
@@ -105,7 +104,7 @@ def act(params: t.Mapping[str, t.Any], check: bool) -> dict[str, t.Any]:
     seen = observation.observe(root, desired, params["apps"])
     if params["histories"]:
         found["histories"] = {name: observation.history_of(root, name) for name in seen.members}
-    return {**found, "observed": dataclasses.asdict(seen)}
+    return {**found, "observed": as_json(seen)}
 
 
 def main() -> None:

@@ -10,7 +10,6 @@ import contextlib
 import copy
 import dataclasses
 import functools
-import itertools
 import logging
 import os
 import random
@@ -41,9 +40,10 @@ PLATFORMS = {
 }
 PLACES = {"web": ("ab", "bc", "abc"), "job": ("a", "b", "c")}
 BAD = (CRASHES, ERRS, HALF)
+INVITED = {"off": ("release", "rollback"), "rollback": ("on", "teammate"), "on": ("deploy", "data"), "data": ("undo",)}
 # The calls at which a fault strikes. The empty word stands for any call.
-WORDS = ("", "", "record", "record", "active", "retired", "proven", "desired_state", "novacorrente.tier", "restored")
-WORDS += ("platform-backup", "say")
+WORDS = ("", "", "record", "record", "active", "retired", "proven", "proven", "desired_state", "novacorrente.tier")
+WORDS += ("restored", "platform-backup", "say")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -332,9 +332,11 @@ class World:
 def next_step(world, last, chance):
     """Returns a step that the state invites."""
     is_off, has_three = len(world.on) < len(world.hosts), len(world.hosts) > 1
-    weights = {"release": 5, "rollback": 2, "data": 3, "restore": 1.5, "write": 3, "deploy": 4 if last == "on" else 1}
+    weights = {"release": 5, "rollback": 2, "data": 3, "restore": 1.5, "write": 3, "deploy": 1}
     weights.update(undo=4 * bool(world.undos), teammate=4 * bool(world.withdrawn), advice=3 * bool(world.advice))
     weights.update(off=4 * (has_three and not is_off), on=7 * is_off, place=1 * has_three)
+    for name in INVITED.get(last, ()):
+        weights[name] *= 4
     name, detail = chance.choices(list(weights), list(weights.values()))[0], ""
     if name == "release":
         detail = chance.choice(("", "", MIGRATES, MIGRATES, *BAD))
@@ -430,13 +432,16 @@ def try_seed(new_world, seed):
     return f"Seed {seed}, {platform}: {'; '.join(map(str, shortest))}\n    {fails(shortest)}"
 
 
-def failures(seeds, most=1):
+def failures(seeds):
     with laboratory() as new_world:
-        return list(itertools.islice(filter(None, (try_seed(new_world, seed) for seed in seeds)), most))
+        yield from filter(None, (try_seed(new_world, seed) for seed in seeds))
 
 
 if __name__ == "__main__":
     first, count = map(int, sys.argv[1:3])
-    began, found = time.process_time(), failures(range(first, first + count), most=8)
-    print(*found, f"{len(found)} failures, {count * 60 / (time.process_time() - began):.0f} histories a minute", sep="\n")
+    found = 0
+    for failure in failures(range(first, first + count)):
+        found += 1
+        print(failure, flush=True)
+    print(f"{found} of {count} histories have failed. {count * 60 / time.process_time():.0f} a processor minute.")
     sys.exit(bool(found))

@@ -83,6 +83,8 @@ class Backups:
     def point_return(self, point, aside, resumes):
         if self.trouble == "refused":
             return printed({"unchanged": "FULL"})
+        is_repeated = resumes and self.points[0].get("returned_to") == point["name"]
+        aside.setdefault("undo", self.points[0]["undo"] if is_repeated else aside["name"])
         is_known = any(each["name"] == aside["undo"] for each in self.points)
         self.add({**aside, "name": aside["name"] if is_known else aside["undo"], "returned_to": point["name"]})
         if not self.exchange(self.at(point["time"])):

@@ -8,6 +8,8 @@ Private to this collection.
 
 from __future__ import annotations
 
+import glob
+import os
 import pathlib
 import typing as t
 
@@ -24,11 +26,12 @@ RECORDED = "journal/desired.json\n"
 
 
 def marks() -> dict[str, pathlib.Path]:
-    return {path.name: path for path in sorted(pathlib.Path(HELD).glob("[!.]*"))}
+    return {os.path.basename(path): pathlib.Path(path) for path in sorted(glob.glob(f"{glob.escape(HELD)}/*"))}
 
 
 def pages(root: str) -> dict[str, pathlib.Path]:
-    return {str(path).rpartition(PAGE)[2]: path for path in sorted(pathlib.Path(root).glob(f"*/{PAGE}*"))}
+    found = sorted(glob.glob(f"{glob.escape(root)}/*/{PAGE}*"))
+    return {path.rpartition(PAGE)[2]: pathlib.Path(path) for path in found}
 
 
 def edges(root: str, desired: Desired) -> list[pathlib.Path]:

@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import json
 import typing as t
 
 from .._base.files import Json
@@ -20,9 +21,14 @@ CLOSING, REPLACING, STARTING, OPENING = "closing", "replacing", "starting", "ope
 Kind = t.TypeVar("Kind")
 
 
+def as_json(value: object) -> Json:
+    """Returns a dataclass as a dictionary. It is several times faster than dataclasses.asdict."""
+    return dict(json.loads(json.dumps(value, default=vars)))
+
+
 def known_fields(kind: t.Callable[..., Kind], given: t.Mapping[str, t.Any], **parsed: t.Any) -> Kind:
     """Makes a dataclass, and leaves out the keys that a later version has added."""
-    names = [field.name for field in dataclasses.fields(t.cast(t.Any, kind))]
+    names = t.cast(t.Any, kind).__dataclass_fields__
     return kind(**{**{name: given[name] for name in names if name in given}, **parsed})
 
 
@@ -126,7 +132,10 @@ class Desired:
         return [app for each in self.operations if each.phase == REPLACING for app in each.apps]
 
     def as_dict(self) -> Json:
-        return dataclasses.asdict(self)
+        return as_json(self)
+
+    def copy(self) -> Desired:
+        return Desired.of(self.as_dict())
 
     @classmethod
     def of(cls, given: t.Mapping[str, t.Any]) -> Desired:

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import dataclasses
 import os
 import typing as t
 
@@ -14,7 +13,7 @@ from .._base.files import Json
 from .._release.model import LABEL_TIER, Container, Seen, Wanted, faults, parse_containers
 from .._release.on_disk import Releases
 from . import holds, reconcile, stored
-from .model import Desired, Host, Member
+from .model import Desired, Host, Member, as_json
 
 
 def member_of(root: str, name: str, containers: t.Sequence[Container]) -> Member:
@@ -64,4 +63,4 @@ def for_status(root: str) -> Json:
         return {}
     is_plain = all(app.current and not app.current.pending and not app.coming for app in desired.apps.values())
     in_line = is_plain and not reconcile.reconcile(desired, {stored.host_name(root): seen})
-    return {"desired": copy, "observed": dataclasses.asdict(seen), "in_line": in_line}
+    return {"desired": copy, "observed": as_json(seen), "in_line": in_line}

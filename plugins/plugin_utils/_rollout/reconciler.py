@@ -8,7 +8,6 @@ intent.py and operations.py decide what is written. Private to this collection.
 
 from __future__ import annotations
 
-import copy
 import dataclasses
 import shlex
 import typing as t
@@ -82,7 +81,7 @@ class Reconciler:
         if copies:
             record.desired = max(copies, key=lambda each: each.generation)
             answers = yield from self.observe(dry, histories=True)
-        record.written = copy.deepcopy(record.desired)
+        record.written = record.desired.copy()
         for name, entry in self.run.catalog.items():
             known = {host: answers[host].values["histories"].get(name) for host in record.observed}
             histories = {host: known[host] for host in entry["hosts"] if known.get(host)}
@@ -93,7 +92,7 @@ class Reconciler:
 
     def draft(self) -> Desired:
         """Returns a copy of the record with the next generation."""
-        found = copy.deepcopy(self.run.desired)
+        found = self.run.desired.copy()
         found.generation = intent.next_generation(found, self.run.record.rollout["started"])
         return found
 
@@ -101,7 +100,7 @@ class Reconciler:
         """Stores a draft through the lock's majority. If that fails, nothing more is begun. Returns whether it is."""
         record = self.run.record
         if dataclasses.replace(draft, generation=record.written.generation) == record.written:
-            record.desired = copy.deepcopy(record.written)
+            record.desired = record.written.copy()
             if notes:
                 yield calls.lock(self.run, "renewed", **notes)
             return True
@@ -113,7 +112,7 @@ class Reconciler:
         if answer.lost:
             answer = LockAnswer((yield call))
         if answer.held or self.run.dry:
-            record.desired, record.written = draft, copy.deepcopy(draft)
+            record.desired, record.written = draft, draft.copy()
             return True
         cause = f"{call.host} cannot be reached. Run this again when it answers." if answer.lost else answer.message
         record.problems.append(f"The record of what should run was not written: {cause}")

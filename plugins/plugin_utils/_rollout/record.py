@@ -16,7 +16,7 @@ import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, Host
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, Host, as_json
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.sharing import Group
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import Unchanged
@@ -120,7 +120,7 @@ class Record:
     def as_dict(self) -> dict[str, t.Any]:
         found = {**vars(self), "unchanged": vars(self.unchanged), "place": self.place.as_dict()}
         found.update(desired=self.desired.as_dict(), written=self.written.as_dict())
-        found["observed"] = {host: dataclasses.asdict(seen) for host, seen in self.observed.items()}
+        found["observed"] = {host: as_json(seen) for host, seen in self.observed.items()}
         return {**found, **{name: list(getattr(self, name).items()) for name in PAIRED}}
 
     @classmethod

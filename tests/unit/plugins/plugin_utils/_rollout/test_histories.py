@@ -31,7 +31,7 @@ KNOWN = {
 
 @pytest.mark.parametrize("part", range(8))
 def test_random_histories(part):
-    assert histories.failures(SEEDS[part::8]) == []
+    assert list(histories.failures(SEEDS[part::8])) == []
 
 
 @pytest.mark.parametrize("steps", KNOWN.values(), ids=KNOWN)
@@ -49,7 +49,8 @@ def test_a_member_whose_release_was_kept_serves_when_its_host_returns():
 
 
 def a_catch_up_is_a_release(patch):
-    patch.setattr(intent, "is_catching_up", lambda _run, _tier: False)
+    real = intent.is_catching_up
+    patch.setattr(intent, "is_catching_up", lambda run, tier: real(run, tier) and not run.plan["tiers"][tier]["new"])
 
 
 def the_graph_is_rebuilt_after_the_gates(patch):
@@ -69,7 +70,8 @@ def each_host_records_the_set_for_itself(patch):
         for one in desired.apps[name].sets if name in desired.apps else ():
             for host in own:
                 older = [each["release"] for each in own[host]["proven"] if each["set"] < one.name]
-                if older and not any(each["set"] == one.name for each in own[host]["kept"]):
+                runs_it = hosts[host].members[name].current == one.releases.get(host)
+                if older and runs_it and not any(each["set"] == one.name for each in own[host]["kept"]):
                     one.releases[host] = older[0]
 
     real = intent.learn
@@ -85,7 +87,8 @@ def the_undo_takes_the_newest_set_of_any_host(patch):
 
 
 def the_marks_of_a_returned_host_stay(patch):
-    patch.setattr(holds, "RECORDED", "")
+    real = holds.remove
+    patch.setattr(holds, "remove", lambda root, name, only_recorded: not only_recorded and real(root, name, False))
 
 
 @pytest.mark.parametrize(
@@ -101,4 +104,4 @@ def the_marks_of_a_returned_host_stay(patch):
 def test_the_random_histories_find_a_fault_that_is_put_back(monkeypatch, put_back, seed, broken):
     """``seed`` is the first one that finds it."""
     put_back(monkeypatch)
-    assert broken in histories.failures([seed])[0]
+    assert broken in "".join(histories.failures([seed]))
