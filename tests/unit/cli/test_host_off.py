@@ -47,7 +47,7 @@ def test_a_command_runs_on_a_member_that_answers_and_is_not_behind(
     monkeypatch.setattr(Remote, "ask", mock.Mock(side_effect=answers))
     chosen, _release = remote.current_release(mock.Mock(), [Host(name, [], "") for name in "abc"], "shop")
     said = capsys.readouterr().err
-    assert chosen.host.name == "c" and "cannot reach a" in said and "shop on b has missed a rollout" in said
+    assert chosen.host.name == "c" and "cannot reach a" in said and "shop on b waits for a deployment" in said
 
 
 def through(script: str, folder: pathlib.Path) -> Remote:

@@ -39,6 +39,7 @@ READ_ELSEWHERE = {
     "rollout_forced_because": ("plugins/plugin_utils/_rollout/calls.py", "tasks/phase.yml"),
     "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "rollback_to": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
+    "rollback_point": ("plugins/action/recovery_point.py", "tasks/roll_back_data.yml"),
     "move_from": ("roles/move/tasks/check.yml", "tasks_from: check.yml"),
     "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
     "neo4j_rebuild_outage": ("roles/neo4j/tasks/rebuild.yml", "tasks_from: rebuild.yml"),
@@ -87,7 +88,7 @@ def test_every_operator_playbook_has_a_template() -> None:
 def test_the_playbook_reads_every_variable_of_its_survey(template: str) -> None:
     code = code_of(playbook_of(template))
     # These three read all the options of a restore.
-    if re.search(r"restore_run:|recovery_point:|backups', 'options'", code):
+    if re.search(r"restore_run:|tasks/roll_back_data.yml|backups', 'options'", code):
         code += "".join(f"\nrestore_{field.name}" for field in dataclasses.fields(Options))
     for variable in SURVEYS[template]:
         file, way = READ_ELSEWHERE.get(variable, ("", ""))

@@ -10,6 +10,7 @@ import pytest
 from backup_host import RELEASE, backed_up
 from store_servers import MinIO, MongoDB, Neo4j, Redis, succeeds
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.programs.backup_base.containers import wait
 from ansible_collections.novacorrente.platform.programs.neo4j.agent import replace
 
@@ -67,6 +68,18 @@ def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(t
         host.recover()
         assert server.read() == left
         host.succeed("run")
+
+
+def test_the_undo_brings_back_the_writes_of_the_last_second(tmp_path):
+    with backed_up(MongoDB(tmp_path)) as host:
+        write_all(host.server, "good")
+        moment = host.back_up()
+        # Without a later entry, the oplog ends within the second of these writes.
+        write_all(host.server, "last")
+        undo = host.restore(f"--to={moment}")["undo_to"]
+        assert host.server.read() == GOOD
+        host.restore("--no-safety-copy", f"--to={iso(undo)}")
+        assert host.server.read() == dict.fromkeys(GOOD, "last")
 
 
 def check_before_a_restore(host):

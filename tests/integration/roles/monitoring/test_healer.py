@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import pathlib
 import ssl
 import subprocess
 import sys
@@ -14,7 +15,8 @@ from monitoring_hosts import Site
 from ports import free_ports
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import files, web
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import missed
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, Desired, ReleaseSet
 from ansible_collections.novacorrente.platform.programs.watch import before_docker, metrics, peers
 from ansible_collections.novacorrente.platform.programs.watch.healer import Healer
 
@@ -117,13 +119,13 @@ def test_a_report_is_for_healers_only(healers):
 
 
 def miss_a_deployment(healers):
-    """Returns the hold of the application, which has the releases old and new."""
-    root = healers["app1"].settings["root"]
-    hold = missed.Hold(root, "api")
+    """Returns the fence of the application, which has the releases old and new."""
+    hold = stored.Fence(healers["app1"].settings["root"], "api")
     for release in ("old", "new"):
-        files.write(hold.file.parent / "releases" / release / "compose.yml", "")
+        files.write(pathlib.Path(hold.releases.path(release), "compose.yml"), "")
     hold.releases.set_link("current", "old")
-    missed.add(healers["data1"].settings["root"], {"app1": {"api": {"time": 100, "set": ""}}})
+    app = App(["app1"], set="s2", sets=[ReleaseSet("s2", {"app2": "theirs"})], changed=100)
+    stored.store(healers["data1"].settings["root"], Desired(100, {"api": app}).as_dict())
     return hold
 
 
@@ -137,7 +139,7 @@ def test_a_member_that_is_behind_is_stopped_during_a_rollout_and_with_a_lock_hos
     app, hold = healers["app1"], miss_a_deployment(healers)
     app.settings["addresses"]["ops1"] = "127.0.0.99"
     files.write_json(healers["data1"].journal / "lock.json", {"run": "one", "heartbeat": 30})
-    hold.end("new")
+    hold.lift("new", 100)
     app.engine.running["app2"] = "new"
     assert app.fence.learn()
     app.fence.enforce(app.busy)
@@ -150,7 +152,7 @@ def test_a_member_that_is_behind_is_stopped_during_a_rollout_and_with_a_lock_hos
 
 @pytest.mark.parametrize(("answering", "marked"), [(True, ["api-old"]), (False, [])])
 def test_the_engine_is_kept_from_starting_only_what_is_behind(healers, tmp_path, monkeypatch, answering, marked):
-    miss_a_deployment(healers).end("new")
+    miss_a_deployment(healers).lift("new", 100)
     for name in ("api-old", "api-new", "redis-old"):
         labels = dict(zip(("novacorrente.tier", "novacorrente.release"), name.split("-"), strict=True))
         state = {"Name": name, "Config": {"Labels": labels}}
@@ -162,5 +164,5 @@ def test_the_engine_is_kept_from_starting_only_what_is_behind(healers, tmp_path,
     monkeypatch.setattr(before_docker, "DAEMON_SETTINGS", tmp_path / "daemon.json")
     monkeypatch.setattr(before_docker, "ASKING_SECONDS", 0)
     before_docker.main(argparse.Namespace(settings=tmp_path / "healer.json"))
-    stored = map(files.read_json, tmp_path.glob("containers/*/config.v2.json"))
-    assert [each["Name"] for each in stored if each.get("HasBeenManuallyStopped")] == marked
+    states = map(files.read_json, tmp_path.glob("containers/*/config.v2.json"))
+    assert [each["Name"] for each in states if each.get("HasBeenManuallyStopped")] == marked

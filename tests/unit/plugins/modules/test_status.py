@@ -19,10 +19,14 @@ def test_a_member_is_judged_by_the_slot_in_use(tmp_path, monkeypatch, run_module
     (tmp_path / "inspect.json").write_text(json.dumps([{"Name": "/api-b-api-1", "State": {"Status": "running"}, "Config": {"Labels": labels}}]))
     docker = tmp_path / "bin/docker"
     docker.parent.mkdir()
-    docker.write_text(f"#!/bin/sh\ncase $1 in\nps) echo 0123abcd;;\ninspect) cat {tmp_path}/inspect.json;;\nesac\n")
+    row = {"Names": "api-b-api-1", "State": "running", "Labels": ",".join(map("=".join, labels.items()))}
+    cases = f"ps*json*) echo '{json.dumps(row)}';;\nps*) echo 0123abcd;;\ninspect*) cat {tmp_path}/inspect.json;;"
+    docker.write_text(f'#!/bin/sh\ncase "$*" in\n{cases}\nesac\n')
     docker.chmod(0o755)
     monkeypatch.setenv("PATH", f"{docker.parent}:{os.environ['PATH']}")
 
-    tiers = run_module("status", tiers=["api", "redis"], root=str(tmp_path), backups=str(tmp_path))["tiers"]
+    answer = run_module("status", tiers=["api", "redis"], root=str(tmp_path), backups=str(tmp_path))
+    tiers = answer["tiers"]
+    assert answer["compared"]["observed"]["members"]["api"]["running"] == ["r2"]
     assert list(tiers) == ["api"]
     assert {name: tiers["api"][name] for name in ("release", "previous", "faults")} == {"release": "r2", "previous": "r1", "faults": []}

@@ -3,16 +3,20 @@
 
 from __future__ import annotations
 
+import contextlib
 import datetime
+import itertools
 import json
 import pathlib
 import subprocess
 import time
 import types
 import typing as t
+from unittest import mock
 
 import pytest
 from backup_program import NOW, Failure, code, part, settings_in, snapshots
+from plays import write_files
 
 
 def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path) -> None:
@@ -244,6 +248,52 @@ def test_a_recovery_whose_end_failed_is_forgotten_once_backups_go_on(tmp_path: p
 
 def test_a_copy_of_what_is_replaced_may_reach_to_the_moment_that_was_named(placed: t.Callable[..., list[str]]) -> None:
     assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "bring redis"]
+
+
+@pytest.mark.parametrize(
+    ("first_end", "attempts", "undo", "found"),
+    [
+        pytest.param(KeyboardInterrupt(), "r1 r1", 101, 20, id="it was killed"),
+        pytest.param(None, "r1 r1", 101, 20, id="its controller was killed"),
+        pytest.param(Failure("NO_ROOM", "Full."), "r1 r1", 102, None, id="it has changed nothing"),
+        pytest.param(None, "r1 r2", 102, None, id="another restore"),
+    ],
+)
+def test_a_repeated_restore_has_the_undo_of_its_first_attempt(placed, tmp_path, monkeypatch, first_end, attempts, undo, found):
+    replacement, settings = part("backup.replacement"), settings_in(tmp_path)
+    copies, asked, find = itertools.count(101), [], part("backup.restore").find
+
+    def back_up(_settings, tier):
+        write_files(tmp_path, {str(settings.set_of(tier).with_suffix(".json")): {"end": next(copies)}})
+        return {"kept": 1}
+
+    monkeypatch.setattr(replacement, "back_up", back_up)
+    monkeypatch.setattr(part("backup.restore"), "find", lambda *given, **more: asked.append(given[2]) or find(*given, **more))
+    part("backup.jobs").SYSTEMS["redis"].bring = mock.Mock(side_effect=[first_end, None])
+    for name in attempts.split():
+        with contextlib.suppress(KeyboardInterrupt, Failure):
+            report = replacement.into_place(settings, ["redis"], None, {"redis": {}}, "", True, name=name)
+    assert (report["redis"]["undo_to"], asked) == (undo, [None, found])
+
+
+@pytest.mark.parametrize(
+    ("known", "aside", "resumes", "added", "undo"),
+    [
+        pytest.param([], {"undo": "r3"}, False, "r3", "r3", id="the first attempt"),
+        pytest.param(["r2"], {"undo": "r2"}, True, "r3", "r2", id="a repetition"),
+        pytest.param([], {"undo": "r2"}, True, "r2", "r2", id="the first attempt has set nothing aside"),
+        pytest.param(["r2"], {}, True, "r3", "r2", id="a repetition after format version 5"),
+        pytest.param(["r2"], {}, False, "r3", "r3", id="a new rollback by an earlier controller"),
+    ],
+)
+def test_the_name_of_the_point_with_the_writes_that_were_set_aside(engine, tmp_path, monkeypatch, known, aside, resumes, added, undo):
+    module, point = part("backup.point_return"), {"name": "r1", "apps": ["shop"], "data": {}}
+    kept = [*({**point, "name": name, "undo": name, "returned_to": "r1"} for name in known), point]
+    monkeypatch.setattr(module, "prepare", lambda *given: ({**given[2], "returned_to": "r1"}, {}, {}))
+    monkeypatch.setattr(module.points, "load", lambda _settings: list(kept))
+    monkeypatch.setattr(module.points, "add", lambda _settings, new: kept.insert(0, new))
+    answer = module.return_to(settings_in(tmp_path), point, {**point, "name": "r3", **aside}, resumes, {})
+    assert (kept[0]["name"], answer["undo"]["name"]) == (added, undo)
 
 
 def test_a_refused_restore_names_the_backup_that_its_safety_copy_has_displaced(placed, monkeypatch):

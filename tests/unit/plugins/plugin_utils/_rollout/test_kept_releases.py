@@ -5,6 +5,7 @@ import os
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import add_known_good
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import rollback
@@ -20,13 +21,13 @@ REPORTED = {"web": {"a": {"current": "r2", "proven": KEPT[2:], "kept": KEPT, "re
         ("20260101T000000-aaa1", {"web": {"a": "r1"}}),
         ("aaa3", {"web": {"a": "r3"}}),
         ("v3", {"web": {"a": "r4"}}),
-        ("v2", {}),
-        ("9", None),
-        ("aaa", None),
+        ("v2", {"web": {"a": "r2"}}),
+        ("9", {}),
+        ("aaa", {}),
     ],
 )
 def test_a_named_release(to, tiers):
-    assert rollback.target(REPORTED, to=to).get("tiers") == tiers
+    assert {tier: one.releases for tier, one in rollback.target(REPORTED, Desired(), to=to).sets.items()} == tiers
 
 
 @pytest.mark.parametrize(

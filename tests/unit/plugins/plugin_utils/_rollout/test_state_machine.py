@@ -375,12 +375,19 @@ def test_a_host_waits_for_the_job_of_its_worker_before_anything_else_is_asked():
     assert maintenance.host_turns(run) == []
 
 
+def rollback_of(run, host, **options):
+    """Returns the facts of a host, and the keys of the variable `rollout`."""
+    reported = members.collected(run.catalog, run.facts)
+    chosen, named = rollback.choose(reported, run.desired, **options)
+    return {**rollback.member_facts(run.catalog, reported, run.desired, chosen, host), **named}
+
+
 @pytest.mark.parametrize(("tier", "version"), [("mongodb", "8.0.3"), ("neo4j", "")])
 def test_what_a_rollback_asks_of_each_member(tier, version):
     newest = {"set": "s2", "release": "new"}
     staged = {"state": "current", "release": "new", "current": "new", "proven": [newest, {**GOOD[0], "version": "8.0.3"}]}
     run = run_of({tier: {"a": staged, "b": {**staged, "proven": [newest]}}})
-    old, young = (rollback.rollback_facts(run.catalog, members.collected(run.catalog, run.facts), host) for host in "ab")
+    old, young = (rollback_of(run, host) for host in "ab")
     assert [old[f"{tier}_release"][key] for key in ("state", "release", "version")] == ["changed", "old", version] and old["rollout_problems"] == []
     assert (young[f"{tier}_release"]["state"], young["rollout_younger"]) == ("current", [tier])
     assert young["rollout_problems"][0].startswith(f"{tier} on b keeps its release: it has none of set s1")
@@ -389,7 +396,7 @@ def test_what_a_rollback_asks_of_each_member(tier, version):
 
 def test_a_rollback_without_an_older_set_says_so():
     run = run_of({"redis": {"a": CURRENT}})
-    assert "No release set of redis" in rollback.rollback_facts(run.catalog, members.collected(run.catalog, run.facts), "a")["rollout_problems"][0]
+    assert "No release set of redis" in rollback_of(run, "a")["refusal"]
 
 
 @pytest.mark.parametrize(("name", "tiers"), [("", ["redis", "my-shop"]), ("my-shop", ["my-shop"]), ("registry", [])])
@@ -461,11 +468,11 @@ def test_after_a_failed_rollout_only_what_it_left_is_rolled_back(current, wanted
     staged = {host: {"state": "current", "release": release, "current": release, "proven": known_good} for host, release in zip("ab", current, strict=True)}
     # A member that has never passed a gate has nothing to roll back to.
     run = run_of({"redis": {**staged, "c": {"state": "current", "release": "bad", "current": "bad", "proven": []}}})
-    reported = members.collected(run.catalog, run.facts)
-    assert rollback.target(reported, failed_only=True) == ({"set": "s2", "tiers": {"redis": wanted}} if wanted else {})
-    facts = rollback.rollback_facts(run.catalog, reported, "a", failed_only=True)
-    assert facts["redis_release"]["state"] == ("changed" if wanted else "current")
-    assert [text.partition(":")[0] for text in facts["rollout_problems"]] == ([] if wanted else ["Nothing was rolled back"])
+    facts = {host: rollback_of(run, host, failed_only=True) for host in "abc"}
+    told = {host: facts[host]["redis_release"] for host in facts}
+    assert {host: each["release"] for host, each in told.items() if each["state"] != "current"} == (wanted or {})
+    ending = facts["a"]["back_to"], facts["a"]["refusal"].partition(":")[0]
+    assert ending == (("s2", "") if wanted else ("", "Nothing was rolled back"))
 
 
 @pytest.mark.parametrize(
