@@ -182,7 +182,9 @@ def commit(desired: Desired, run: Run, origin: str) -> None:
             app.sets = sorted([coming, *kept], key=lambda each: each.name, reverse=True)[:KEPT_SETS]
             app.attempt = app.attempt if name == app.set else ""
         app.set, app.coming = name, []
-        app.hosts = list(dict.fromkeys([*app.hosts, *run.catalog[tier]["hosts"]]))
+        # The record may not know the release of a host outside --limit, and must not fence it.
+        reached = [host for host in run.catalog[tier]["hosts"] if host in run.record.observed or host in run.off]
+        app.hosts = list(dict.fromkeys([*app.hosts, *reached]))
         app.left = [host for host in app.left if host not in app.hosts]
 
 
