@@ -78,10 +78,15 @@ def adopted(members: t.Mapping[str, Values], is_app: bool) -> App:
 
 
 def add_unfinished(app: App, host: str, release: str, images: list[str]) -> None:
-    """Notes a release that a killed run has left on a member."""
+    """Notes a release that a killed or limited run has left on a member."""
     if app.current and app.current.releases.get(host) == release:
         return
     older = next((each for each in app.sets if not each.withdrawn and each.releases.get(host) == release), None)
+    if older and app.current and host not in app.current.releases:
+        # It never had the newer set, so no rollback has brought it here.
+        app.current.releases[host] = release
+        app.current.pending.append(host)
+        return
     if older:
         app.returning_to = older.name
         app.coming += [] if older in app.coming else [older]
