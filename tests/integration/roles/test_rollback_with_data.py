@@ -19,6 +19,8 @@ DOCKER = """#!/bin/sh
 cd {home}
 case "$*" in
   *" up "*) test ! -e crashes || {{ echo It crashes >&2; exit 1; }}; basename "$5" > runs ;;
+  ps*--quiet*) echo job ;;
+  "container inspect"*) cat inspected ;;
   ps*) sed "s/RELEASE/$(cat runs)/" container ;;
   inspect*Health*|inspect*State}}*) echo '["/job", 0, {{"Status": "running"}}]' ;;
   inspect*) echo "/job $(date -u +%FT%T).0Z" ;;
@@ -26,16 +28,18 @@ esac
 """
 LABELS = "novacorrente.tier=job,novacorrente.release=RELEASE,com.docker.compose.project=job"
 CONTAINER = {"Names": "job", "State": "running", "Status": "Up", "Labels": f"{LABELS},com.docker.compose.service=proxy"}
+INSPECTED = {"Id": "job", "Name": "/job", "Image": "job", "RestartCount": 0, "Config": {"Image": "job"}, "HostConfig": {}}
+INSPECTED["State"] = {"Status": "running", "StartedAt": "2026-01-01T00:00:00Z", "ExitCode": 0, "OOMKilled": False}
 UNDO = json.dumps({"undo": {**POINT, "name": "r3"}, "days": 14})
 
 
 def platform(home, answer):
     apps = {"job": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["mongodb"]}}
     variables = {**HERE, "platform_root": str(home), "platform_name": "test", "platform_apps": apps}
-    variables["mongodb_admin_password"] = "the-secret"
+    variables.update(mongodb_admin_password="the-secret", rollout_gate_deadline=20)
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "mongodb")}
     files = {"bin/systemctl": "#!/bin/sh\n", "bin/docker": DOCKER.format(home=home), "container": CONTAINER}
-    files.update({"runs": "new", "marked": ""})
+    files.update({"runs": "new", "marked": "", "inspected": [INSPECTED]})
     files["bin/platform-backup"] = PROGRAM.format(home=home, answer=answer, points=json.dumps({"points": [POINT]}))
     record = {"images": [], "services": ["proxy"], "owner": "0", "slots": None}
     files.update({f"job/releases/{name}/.record": record for name in ("old", "new")})

@@ -1,14 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a rollback ends if the next deployment would change the application again."""
+"""How a rollback ends if it fails, or if the next deployment would change the application again."""
 
+import contextlib
 from unittest import mock
 
 import pytest
+from simulated_hosts import World
+from simulation import Attempt, catalog_of
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.deployments import Deployments
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
 from corrente import installation
 from corrente.commands import rollback
+from corrente.direct import rollback as direct
 from corrente.errors import Failure
 
 OURS = (
@@ -55,6 +59,45 @@ def test_the_files_of_an_earlier_version_are_no_difference_of_the_inventory(tmp_
 )
 def test_what_the_inventory_has_changed_still_has_to_be_undone(tmp_path, monkeypatch, why, is_older, unwritten):
     assert ending(tmp_path, monkeypatch, why, is_older, unwritten) == 3
+
+
+@pytest.mark.parametrize("with_data", [False, True])
+@pytest.mark.parametrize("after", ["web:1", "web:2", None], ids=["a member has not started", "refused", "no member answers"])
+def test_a_rollback_that_fails_writes_back_what_it_has_brought_back(monkeypatch, with_data, after):
+    releases = [{"image": image, "env": {}} if image else Failure("No host answers.") for image in ("web:2", after)]
+    choice = {"done": False, "releases": {"web": {}}, "point": {"name": "r2"}}
+    written = mock.Mock(return_value=[])
+    for name in ("layout_of", "Inventory"):
+        monkeypatch.setattr(rollback, name, mock.Mock())
+    monkeypatch.setattr(rollback, "release_of", mock.Mock(side_effect=releases))
+    monkeypatch.setattr(rollback, "choice_of", lambda *_given: choice)
+    monkeypatch.setattr(rollback, "sharing_presets", lambda *_given: [])
+    monkeypatch.setattr(rollback, "write_back", written)
+    monkeypatch.setattr(rollback.playbooks, "play", mock.Mock(side_effect=Failure("The run has failed.")))
+    monkeypatch.setattr(direct, "roll_back", mock.Mock(side_effect=rollback.Unsuited("It needs Ansible.")))
+    with pytest.raises(Failure, match="The run has failed"):
+        if with_data:
+            rollback.with_data(mock.Mock(), "web", "", yes=True)
+        else:
+            rollback.without_data(mock.Mock(), "web", "")
+    assert [call.args[1:] for call in written.call_args_list] == [("web", {("image",): "web:1"})] * (after == "web:1")
+
+
+@pytest.mark.parametrize("is_back", [True, False], ids=["a member lacks it", "it fails"])
+def test_the_direct_rollback_returns_its_settings_if_the_record_has_the_release(monkeypatch, is_back):
+    world = World(catalog_of("all commands"), [])
+    for wanted, off in (("new", ["a"]), ("newer", [])):
+        Attempt(world, 0).run(wanted, off)
+    world.check_serving = lambda: None
+    world.failing_commands.update(() if is_back else ["before_rollback"])
+    driver = mock.MagicMock(**{"site.run": Attempt(world, 0).run("")})
+    monkeypatch.setattr(direct, "one_tier", lambda *_given: contextlib.nullcontext(driver))
+    monkeypatch.setattr(direct, "limits", mock.Mock())
+    monkeypatch.setattr(direct, "settings_of", lambda *_given: ["before", "after"])
+    monkeypatch.setattr(direct.ending, "end", mock.Mock(side_effect=Failure("The run has failed.")))
+    children = mock.Mock(**{"inventory.applications.return_value": ["web"]})
+    with contextlib.nullcontext() if is_back else pytest.raises(Failure):
+        assert direct.roll_back(children, "web", "") == (["before", "after"], direct.ending.end.side_effect)
 
 
 def test_the_history_has_the_version_that_the_command_shows():
