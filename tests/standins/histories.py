@@ -123,7 +123,7 @@ class World:
     def running(self):
         return {app: {each.version for host in self.on for each in host.running(app)} for app in self.placement}
 
-    def faults(self, idle=()):
+    def faults(self, idle=(), removes=True):
         """Returns what is wrong on the hosts that are on, without a look at the record."""
         found = [f"{app} runs {sorted(versions)}" for app, versions in self.running().items() if len(versions) > 1]
         for host in self.on:
@@ -134,7 +134,7 @@ class World:
                     continue
                 if host.name in hosts and [host.is_healthy(each) for each in own] != [True]:
                     found.append(f"{app} on {host.name} has not exactly one healthy container")
-                elif host.name not in hosts and host.running(app):
+                elif removes and host.name not in hosts and host.running(app):
                     found.append(f"{app} runs on {host.name} too")
         return found + ["the data are half replaced"] * self.backups.is_half
 
@@ -195,8 +195,8 @@ class World:
         if made.has_struck or playbook != "deploy":
             self.attempted = None
         if made.succeeded:
-            # A run only warns of a stopped member if it is about other applications.
-            left = self.faults(idle=self.placement.keys() - checkout.tiers.keys())
+            # A run only warns of a stopped member if it is about other applications, and of one to remove.
+            left = self.faults(idle=self.placement.keys() - checkout.tiers.keys(), removes=playbook == "deploy")
             promise(not left, f"A run has succeeded, and {left}.")
             is_known = all(self.running().values()) and (self.known or playbook != "restore")
             self.known = self.running() if is_known and (self.known or playbook != "roll_back") else None
@@ -292,10 +292,8 @@ class World:
             return self.attempt(step, "restore", to=words[3])
         if words[0] != "rollback":
             return self.attempt(step, "deploy", resume="all" if "resume_apps=all" in words else None)
-        if "--point" in words:
-            made = self.attempt(step, "roll_back_data", words[-1])
-        else:
-            made = self.attempt(step, "roll_back", only=words[1])
+        playbook = ("roll_back_data", words[-1]) if "--point" in words else ("roll_back",)
+        made = self.attempt(step, *playbook, only="" if "--point" in words else words[1])
         self.write_back(made)
         return made
 

@@ -16,8 +16,8 @@ from .._base.files import Json
 from .._release.model import same_containers
 from .model import CLOSING, OPENING, REPLACING, App, Desired, Host, Member, Operation, ReleaseSet
 
-# A member has to start, or to stop. The members of an application have to get one release.
-START, FENCE, UNIFY = "start", "fence", "unify"
+# A member has to start, to stop, or to go. The members of an application have to get one release.
+START, FENCE, REMOVE, UNIFY = "start", "fence", "remove", "unify"
 # A hold has to begin or to end on a host. One that the record does not know waits for a person.
 CLOSE, OPEN, RESUME = "close", "open", "resume"
 # An operation has to be repeated. Derived data have to be rebuilt.
@@ -126,7 +126,7 @@ def of_holds(desired: Desired, host: str, seen: Host, closes: bool = False) -> l
 
 def is_unfinished(operation: Operation, hosts: t.Mapping[str, Host]) -> bool:
     """An operation that holds nothing and has no data half replaced needs no repetition."""
-    closed = {name for seen in hosts.values() for name in (*seen.marks, *seen.pages)}
+    closed = {name for seen in hosts.values() for name, own in (*seen.marks.items(), *seen.pages.items()) if own}
     return operation.phase == REPLACING or bool(closed & {*operation.apps, *operation.pages})
 
 
@@ -183,6 +183,9 @@ def with_inventory(desired: Desired, hosts: t.Mapping[str, Host], placed: Placem
         for host in [host for host in placed.get(name, ()) if host in hosts and host not in app.hosts]:
             if not hosts[host].members.get(name, Member()).is_up:
                 found.append(Action(START, name, host, "is in the inventory, and does not run"))
+        for host in [host for host in app.hosts if host in hosts and host not in placed.get(name, app.hosts)]:
+            if hosts[host].members.get(name, Member()).running:
+                found.append(Action(REMOVE, name, host, "runs, although the inventory has it elsewhere"))
     return found
 
 

@@ -194,7 +194,10 @@ class Reconciler:
         self.report(reconcile.with_inventory(record.desired, record.observed, placed))
 
     def report(self, actions: t.Sequence[reconcile.Action]) -> None:
-        """A stopped member of an application that the run is not about may have been stopped on purpose."""
+        """A stopped member of an application that the run is not about may have been stopped on purpose.
+
+        One that has left the inventory is removed only by a deployment of all tiers. Both are warnings.
+        """
         record, left = self.run.record, []
         for action in actions:
             is_idle = action.kind == reconcile.START and not action.is_fenced
@@ -202,7 +205,7 @@ class Reconciler:
                 continue
             if self.is_limited and action.kind == reconcile.UNIFY and not action.host:
                 self.warnings.append(f"{action.name} has two releases until its other hosts are deployed too.")
-            elif is_idle and action.name not in (record.checked or ()):
+            elif action.kind == reconcile.REMOVE or (is_idle and action.name not in (record.checked or ())):
                 self.warnings += reconcile.sentences([action])
             else:
                 left.append(action)

@@ -124,9 +124,9 @@ def choose(
         cause = "; ".join(point["problems"]).rstrip(".") or "it has none of today's data"
         raise Refusal(f"The recovery point {point['name']} cannot be used: {cause}. {others}")
     releases = {each: rollback.stored_on(one, rollback.answering(reported[each])) for each, one in sets.items()}
-    for each in releases:
-        if not releases[each]:
-            raise Refusal(f"{each} no longer has the release {sets[each].name}. `corrente restore` restores only data.")
+    # Another application may have been moved since. Half replaced data have to be completed in any case.
+    if app in sets and not releases[app] and app not in desired.held:
+        raise Refusal(f"{app} no longer has the release {sets[app].name}. `corrente restore` restores only data.")
     lines = announcement(point, reported, releases)
     if left:
         lines.append(f"Not rolled back, because the point lacks them: {in_words(left)}.")
@@ -146,7 +146,7 @@ def announcement(point: Point, reported: Reported, releases: t.Mapping[str, t.Ma
             told = reported[app][host] or {}
             if release != told["current"]:
                 changes += rollback.image_changes(told, release) or ["gets its release of that time"]
-        lines.append(f"  {app}: {changes[0] if changes else 'keeps its release'}")
+        lines.append(f"  {app}: {changes[0] if changes else 'keeps its release' if hosts else 'does not start'}")
         if lacking := [host for host in reported[app] if host not in hosts]:
             lines.append(f"    {', '.join(lacking)}: stays stopped until the next deployment, as it lacks that release")
     period = f"from {iso(point['began'])} until now"

@@ -56,7 +56,9 @@ def test_a_release_that_a_host_has_missed_is_rolled_back_with_its_data_and_that_
             assert "recovery point" in demo.typed("corrente deploy").text
         finally:
             support.boot(host)
-        support.wait_for("MongoDB on the host", lambda: "(healthy)" in support.ssh(host, "docker ps -f name=mongo"), 180)
+        support.wait_for(
+            "MongoDB on the host", lambda: "(healthy)" in support.ssh(host, "docker ps -f name=mongo"), 180
+        )
         assert "recovery point" not in demo.typed(advised()).text
         new = images()
         rolled_back = demo.typed("corrente rollback api --with-data --yes")

@@ -23,7 +23,7 @@ KNOWN = {
         *(Step("data", fault=Fault("kill", "desired_state", 10, True)), Step("write"), Step("data")),
     ],
     "a host is lost during a rollback with data": [Step("data", fault=Fault("lose", "desired_state", 5, False)), ON],
-    "a rollback after a killed one with data": [Step("data", fault=Fault("kill", "tier", 1, True)), Step("rollback")],
+    "a rollback after a killed one with data": [Step("data", fault=Fault("kill", "novacorrente.tier", 1, True)), Step("rollback")],
     "a member moves off a host that is off": [OFF, Step("place", "web ab"), ON],
     "a bad release while a host is off": [OFF, Step("release", "crashes"), ON],
 }
@@ -37,7 +37,8 @@ def test_random_histories(part):
 @pytest.mark.parametrize("steps", KNOWN.values(), ids=KNOWN)
 def test_known_histories(steps):
     with histories.laboratory() as new_world:
-        assert [histories.failure_of(new_world, name, steps) for name in ("three hosts", "three hosts with a graph")] == ["", ""]
+        for platform in ("three hosts", "three hosts with a graph"):
+            assert not histories.failure_of(new_world, platform, steps)
 
 
 def test_a_member_whose_release_was_kept_serves_when_its_host_returns():
@@ -91,17 +92,27 @@ def the_marks_of_a_returned_host_stay(patch):
     patch.setattr(holds, "remove", lambda root, name, only_recorded: not only_recorded and real(root, name, False))
 
 
-@pytest.mark.parametrize(
-    ("put_back", "seed", "broken"),
-    [
-        (a_catch_up_is_a_release, 0, ""),
-        (the_graph_is_rebuilt_after_the_gates, 0, ""),
-        (each_host_records_the_set_for_itself, 0, ""),
-        (the_undo_takes_the_newest_set_of_any_host, 0, ""),
-        (the_marks_of_a_returned_host_stay, 0, ""),
-    ],
-)
-def test_the_random_histories_find_a_fault_that_is_put_back(monkeypatch, put_back, seed, broken):
-    """``seed`` is the first one that finds it."""
-    put_back(monkeypatch)
-    assert broken in "".join(histories.failures([seed]))
+# A seed that finds each fault, and the history by which it was first known.
+PUT_BACK = {
+    a_catch_up_is_a_release: (265, [OFF, MIGRATION, ON, Step("deploy"), Step("data")]),
+    the_graph_is_rebuilt_after_the_gates: (1, [Step("data"), Step("write"), Step("undo")]),
+    each_host_records_the_set_for_itself: (
+        304,
+        [Step("release", fault=Fault("kill", "proven", 1, False)), Step("deploy"), Step("rollback")],
+    ),
+    the_undo_takes_the_newest_set_of_any_host: (101, [OFF, Step("rollback"), ON, Step("data"), Step("undo")]),
+    the_marks_of_a_returned_host_stay: (
+        35,
+        [Step("restore", fault=Fault("lose", "novacorrente.tier", 0, False)), Step("restore"), ON],
+    ),
+}
+
+
+@pytest.mark.parametrize("put_back", PUT_BACK)
+def test_the_histories_find_a_fault_that_is_put_back(monkeypatch, put_back):
+    seed, steps = PUT_BACK[put_back]
+    with histories.laboratory() as new_world:
+        assert not histories.failure_of(new_world, "three hosts with a graph", steps)
+        put_back(monkeypatch)
+        assert histories.failure_of(new_world, "three hosts with a graph", steps)
+        assert seed in SEEDS and histories.try_seed(new_world, seed)
