@@ -23,6 +23,8 @@ CASES = {
 def test_the_turn_of_a_migration(tmp_path, meanwhile, keeper, told):
     """before_deploy fails if it starts, since no release is staged."""
     run = simulation.Attempt(World(simulation.catalog_of("one host"), []), 0).run("new")
+    # As before that run.
+    run.desired.apps["web"].set = "run-0002"
     planned = tasks.round_of(turns.forward(run, configures=False)[0])
     rollout = {**run.record.rollout, "keeper": keeper, "lock_hosts": {keeper: str(tmp_path)}}
     variables = {

@@ -193,7 +193,8 @@ def test_one_play_walks_the_tiers_and_a_bad_canary_rolls_all_of_them_back(runs):
         *turn("one", "old"),
         *turn("two", "old"),
     ], run.shown
-    assert run.findings == ["web on one: slow", *(f"{who} was rolled back to release old." for who in ("web on one", "store on one", "store on two"))]
+    back = [f"{who} was rolled back to release old." for who in ("web on one", "store on one", "store on two")]
+    assert run.findings == ["web on one: slow", *back, "The migration of web may have changed the data."]
 
 
 def test_applications_share_their_time_but_for_the_canaries_and_a_failure_rolls_both_back(runs):
