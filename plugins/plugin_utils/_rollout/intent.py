@@ -103,7 +103,9 @@ def is_catching_up(run: Run, tier: str) -> bool:
         # A rollback is to lead to another release, and not to an old certificate.
         if members.kind_of(run.staged(tier, host)) == members.CERTIFICATE:
             releases[host] = run.staged(tier, host)["current"]
-    return agrees(app.current, releases)
+    # The hosts that a limited run has left out have no release to compare with.
+    is_rest = bool(releases) and releases.keys() <= set(app.current.pending)
+    return agrees(app.current, releases) or (is_rest and planned_images(run, tier) == app.current.images)
 
 
 def deployed_set(run: Run, tier: str, app: App) -> ReleaseSet:
