@@ -42,7 +42,7 @@ rollback.Children = lambda inventory: mock.MagicMock(
 rollback.plan_of, rollback.releases.ask_hosts = plan_of, lambda _project: ([], [])
 rollback.release_of = lambda _project, app: hosts[app][len(played)]
 rollback.choice_of = lambda *_given: {"releases": hosts, "done": False, "text": "", "point": {"name": "p"}}
-sys.modules["corrente.direct.rollback"] = mock.Mock(roll_back=lambda _children, app, _to: hosts[app])
+sys.modules["corrente.direct.rollback"] = mock.Mock(roll_back=lambda _children, app, _to: (hosts[app], None))
 main.main()
 """
 

@@ -25,7 +25,7 @@ def platform(home, refusal, **more_hosts):
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis", "mongodb")}
     variables["mongodb_admin_password"] = "m"
     groups["redis"]["hosts"].update(more_hosts)
-    noting = f'test ! -e {home}/held/job || echo hold >> {home}/done; echo stop >> {home}/done'
+    noting = f"test ! -e {home}/held/job || echo hold >> {home}/done; echo stop >> {home}/done"
     files = {"bin/systemctl": f'#!/bin/sh\ncase "$*" in *drill*) ;; stop*) {noting} ;; esac\n'}
     files["bin/docker"] = '#!/bin/sh\ncase "$*" in *gone*) echo manifest unknown >&2; exit 1 ;; esac\n'
     files["bin/platform-backup"] = PROGRAM.format(home=home, refusal=refusal, points=json.dumps({"points": [POINT]}))

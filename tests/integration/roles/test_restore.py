@@ -132,7 +132,8 @@ def test_a_restore_comes_to_its_end_where_a_host_of_the_graph_is_lost(tmp_path: 
     write_files(tmp_path, {"bin/docker": '#!/bin/sh\ncat > /dev/null\n[ "$1" != ps ] || echo applier-applier-1\n'})
     code, shown = run_playbook(tmp_path, "playbooks/restore.yml", "-e", "restore_tier=mongodb restore_to=newest restore_confirm=novacorrente")
     assert (code != 0, (tmp_path / "journal/lock.json").exists()) == (True, False), shown
-    assert "neo4j on data1 was not updated for the restored data: The host cannot be reached" in shown
+    assert "data1 cannot be reached, so what runs there was not checked" in shown
+    assert "data1" in json.loads((tmp_path / "journal/desired.json").read_text())["stale"]["neo4j"]
     assert "Configure users, constraints and indexes" in shown
 
 
