@@ -46,7 +46,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
         notes.reads = notes.writes = 1
         with notes.visited() as (reads, writes):
             shown = notes.said("deploy")
-        print(shown)
+        assert "Nothing to change" in shown and notes.containers() == containers, shown
         reads.assert_none_failed("the upgrade, reads")
         writes.assert_none_failed("the upgrade, writes")
         notes.assert_none_lost("the upgrade")
