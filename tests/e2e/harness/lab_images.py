@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import functools
 import json
+import os
 import subprocess
 import sys
 
@@ -29,6 +30,18 @@ def entries(*names: str) -> list[dict[str, str]]:
 def sources(*names: str) -> dict[str, str]:
     """As in registry_sources."""
     return {entry["name"]: entry["source"] for entry in entries(*names)}
+
+
+def execution_environment() -> str:
+    """Build execution-environment.yml on the lab's Python image, and return its tag. Docker's cache makes it quick."""
+    base, tag = "python:3.13-slim-trixie", f"{support.LAB}/execution-environment:latest"
+    build(base)
+    words = ["--container-runtime=docker", f"--context={support.REPO}/.cache/execution-environment", f"--tag={tag}"]
+    words += ["--extra-build-cli-args=--network=host"]
+    if os.environ.get("LAB_IMAGES") != "registry":
+        words.append(f"--build-arg=EE_BASE_IMAGE={support.LAB}/{base}")
+    subprocess.run([support.BIN / "ansible-builder", "build", *words], cwd=support.REPO, check=True, timeout=1800)
+    return tag
 
 
 def is_known(name: str) -> bool:
