@@ -14,6 +14,7 @@ import subprocess
 import typing as t
 
 from ansible import constants as C
+from ansible import context
 from ansible.plugins import loader
 
 
@@ -22,7 +23,10 @@ def setting(name: str, variables: t.Mapping[str, t.Any]) -> t.Any:
     plugin = loader.connection_loader.get("ssh", class_only=True)
     named = C.config.get_configuration_definitions("connection", plugin._load_name)[name].get("vars", ())
     given = {row["name"]: variables[row["name"]] for row in named if row["name"] in variables}
-    return C.config.get_config_value(name, plugin_type="connection", plugin_name=plugin._load_name, variables=given)
+    # Ansible hands -u to a connection as a keyword of the task.
+    user = context.CLIARGS.get("remote_user")
+    sources = {"variables": given, "keys": {"remote_user": user} if user else {}}
+    return C.config.get_config_value(name, plugin_type="connection", plugin_name=plugin._load_name, **sources)
 
 
 def command(variables: t.Mapping[str, t.Any]) -> list[str]:
