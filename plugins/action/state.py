@@ -98,7 +98,7 @@ class ActionModule(CachedModuleAction):
     def _local(self) -> Local:
         if not self._args["passphrase"]:
             raise copies.StateError("platform_state_hosts needs the secret platform_ca_passphrase, which is not defined.")
-        return Local(self._args["pki"], self._args["verified_backup"], os.path.join(self._args["inventory"], places.HIDDEN))
+        return Local(self._args["pki"], self._args["verified_backup"], places.home_of(self._args["inventory"]))
 
     def _fetch(self) -> Result:
         return {"answered": self._ask() is not None}

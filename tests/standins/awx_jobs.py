@@ -1,11 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Runs the job templates and the workflow of the role awx as AWX 24.6.1 does. The files named are in its awx/main/.
 
-Unlike AWX, it starts ansible-runner without a container and an SSH agent, and with an empty fact cache instead of none.
+Unlike AWX, it runs the execution environment with Docker on this machine's network, makes the project read-only, and
+has an empty fact cache instead of none. Jobs that reach no host may run without a container.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import pathlib
 import re
@@ -36,8 +38,8 @@ ENVIRONMENT = {
     "AWX_HOST": "https://awx.invalid",
     "INVENTORY_ID": "1",
     "MAX_EVENT_RES": "700000",
-    "PROJECT_REVISION": "a" * 40,
 }
+COLLECTION, INSTALLED = "ansible_collections/novacorrente/platform", "/runner/requirements_collections"
 NO_PASSWORD: Values = {"PLATFORM_VAULT_PASSWORD_FILE": "/nowhere"}
 
 
@@ -90,13 +92,13 @@ def about_job(number: int, name: str) -> Values:
 
 
 def inventory_script(exported: Values) -> str:
-    """models/inventory.py, get_script_data. management/commands/inventory_import.py stores all in the order of names."""
+    """models/inventory.py, get_script_data. Its queries have no order, so each list is in the reverse of the file's."""
     groups = {name: group for name, group in exported.items() if name not in ("_meta", "all", "ungrouped")}
     children = {name for group in exported.values() for name in group.get("children", ())} - {"ungrouped"}
-    loose = sorted(exported.get("ungrouped", {}).get("hosts", ()))
-    data = {"all": {"vars": exported["all"].get("vars", {}), "hosts": loose, "children": sorted(children)}}
+    loose = exported.get("ungrouped", {}).get("hosts", [])[::-1]
+    data = {"all": {"vars": exported["all"].get("vars", {}), "hosts": loose, "children": sorted(children)[::-1]}}
     for name, group in groups.items():
-        data[name] = {key: value if key == "vars" else sorted(value) for key, value in group.items()}
+        data[name] = {key: value if key == "vars" else value[::-1] for key, value in group.items()}
     hostvars = {}
     for number, host in enumerate(sorted({host for group in data.values() for host in group.get("hosts", ())}), 1):
         hostvars[host] = dict(exported["_meta"]["hostvars"].get(host, {}))
@@ -113,43 +115,99 @@ def synced(machine: Machine, source: str) -> str:
     return inventory_script(json.loads(output.read_text(encoding="utf-8")))
 
 
-class Awx:
-    """``machine`` has the project, and ``password`` opens its values. Both stages of the workflow use one inventory."""
+@dataclasses.dataclass(frozen=True)
+class Container:
+    """``image`` is an execution environment, and ``ssh_key`` the file of the machine credential's private key."""
 
-    def __init__(self, machine: Machine, environment: str, password: pathlib.Path, ssh_user: str) -> None:
-        self.machine, self.password, self.jobs = machine, password, 0
+    image: str
+    ssh_key: pathlib.Path
+
+
+class Awx:
+    """``machine`` has the project's repository, and ``password`` opens its values.
+
+    Both stages of the workflow use one inventory. ``kept`` has all that AWX would keep of the jobs.
+    """
+
+    def __init__(self, machine: Machine, environment: str, password: pathlib.Path, user: str, container: Container | None = None) -> None:
+        self.machine, self.password, self.container, self.jobs = machine, password, container, 0
         self.artifacts: Values = {}
-        source = f"inventories/{environment}/hosts.yml"
-        stages = [{"name": name, "inventory": source, "ssh_user": ssh_user} for name in ("staging", "prod")]
+        self.kept: dict[str, str] = {}
+        self.source = f"inventories/{environment}/hosts.yml"
+        self.clone, self.private = machine.home / "awx_project", machine.home / "awx_job"
+        stages = [{"name": name, "inventory": self.source, "ssh_user": user} for name in ("staging", "prod")]
         settings = completed({"awx_environments": stages}, options_of(str(REPOSITORY / "roles/awx")))
         self.objects = Objects(settings, TEMPLATES, DATA["__awx_questions"], [])
-        self.inventory = synced(machine, source)
+        self.sync()
+
+    def sync(self) -> None:
+        """Get the newest commit, and import its inventory."""
+        shutil.rmtree(self.clone, ignore_errors=True)
+        self.machine.succeed("git", "clone", "--quiet", self.machine.project, self.clone)
+        self.revision = self.machine.succeed("git", "-C", self.clone, "rev-parse", "HEAD").strip()
+        if not self.container:
+            self.inventory = synced(self.machine, self.source)
+            return
+        self.copy_project()
+        mounts = [f"--volume={mount}" for mount in (f"{self.private}:/runner", *self.mounts())]
+        options = ["--rm", "--user=root", "--network=none", "--workdir=/runner/project", *mounts]
+        export = ["ansible-inventory", "--list", "--export", "-i", self.source, "--output", "/runner/output.json"]
+        self.machine.succeed("docker", "run", *options, self.container.image, *export)
+        self.inventory = inventory_script(json.loads((self.private / "output.json").read_text(encoding="utf-8")))
+
+    def copy_project(self) -> None:
+        """tasks/jobs.py, make_local_copy: a job has no history."""
+        shutil.rmtree(self.private, ignore_errors=True)
+        shutil.copytree(self.clone, self.private / "project", ignore=shutil.ignore_patterns(".git"), symlinks=True)
+
+    def mounts(self) -> list[str]:
+        """A project from `init` gets the collection that AWX would install for it."""
+        found = [f"{self.private}/project:/runner/project:ro"]
+        if not (self.clone / "galaxy.yml").exists():
+            found.append(f"{(self.machine.collections / COLLECTION).resolve()}:{INSTALLED}/{COLLECTION}:ro")
+        return found
+
+    def isolate(self, environment: Values) -> list[str]:
+        """Return the options of tasks/jobs.py, build_execution_environment_params, and add to ``environment``."""
+        if not self.container:
+            return []
+        # build_env puts the paths of ansible.cfg between its own.
+        paths = f"{INSTALLED}:.ansible/collections:~/.ansible/collections:/usr/share/ansible/collections"
+        environment.update(ANSIBLE_COLLECTIONS_PATH=paths, ANSIBLE_SSH_CONTROL_PATH_DIR="/runner/cp")
+        (self.private / "cp").mkdir(mode=0o700)
+        # ansible-runner hands it to an SSH agent in the container.
+        write_files(self.private, {"env/ssh_key": self.container.ssh_key.read_text(encoding="utf-8")})
+        words = ["--process-isolation", "--process-isolation-executable=docker"]
+        words += [f"--container-image={self.container.image}"]
+        words += [f"--container-volume-mount={mount}" for mount in self.mounts()]
+        return words + [f"--container-option={option}" for option in ("--user=root", "--network=host")]
 
     def launch(self, template: str, **answers: t.Any) -> tuple[int, str]:
         """Questions that ``answers`` leaves out keep their default. Other variables are as with awx_ask_variables."""
         self.jobs += 1
-        stage = self.objects.environments[-1]
+        stage, private = self.objects.environments[-1], self.private
         job, login = self.objects.job_template(stage, template), self.objects.job_logins(stage)[0]["inputs"]
         variables = answered(template, answers) | about_job(self.jobs, job["name"])
-        private = self.machine.home / "awx_job"
-        shutil.rmtree(private, ignore_errors=True)
-        shutil.copytree(self.machine.project, private / "project", ignore=shutil.ignore_patterns(".platform"))
+        self.copy_project()
+        environment = {**ENVIRONMENT, **NO_PASSWORD, "AWX_PRIVATE_DATA_DIR": str(private)}
+        environment.update(JOB_ID=str(self.jobs), PROJECT_REVISION=self.revision)
+        words = [*self.isolate(environment), "--playbook", job["playbook"], "--inventory", private / "inventory/hosts"]
         files = {
             "inventory/hosts": self.inventory,
             "env/extravars": extra_variables(job["extra_vars"], variables),
-            "env/envvars": ENVIRONMENT | NO_PASSWORD | {"AWX_PRIVATE_DATA_DIR": str(private), "JOB_ID": str(self.jobs)},
+            "env/envvars": environment,
             # tasks/jobs.py, build_args and get_password_prompts.
             "env/cmdline": f"-u {login.get('username', 'root')} --vault-id platform@prompt",
             "env/passwords": {r"Vault password \(platform\):\s*$": self.password.read_text(encoding="utf-8").strip()},
         }
         write_files(private, files)
         (private / "inventory/hosts").chmod(0o700)
-        words = ["--playbook", job["playbook"], "--inventory", private / "inventory/hosts"]
         code, shown = self.machine.run(*RUNNER, "run", private, *words, timeout=1800)
+        events = [path.read_text(encoding="utf-8") for path in private.glob("artifacts/*/job_events/*.json")]
+        self.kept[f"job {self.jobs}, {template}"] = "\n".join([shown, *events])
         self.artifacts = {}
-        for path in private.glob("artifacts/*/job_events/*.json"):
-            event = json.loads(path.read_text(encoding="utf-8"))
-            if event["event"] == "playbook_on_stats":
+        for event in map(json.loads, events):
+            if event.get("event") == "playbook_on_stats":
                 self.artifacts = event["event_data"].get("artifact_data", {})
         shutil.rmtree(private)
         return code, re.sub(r"\x1b\[[0-9;]*m", "", shown)

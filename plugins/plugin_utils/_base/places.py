@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import os
 import re
+import tempfile
 import typing as t
 
 HIDDEN = ".platform"
@@ -23,11 +24,20 @@ def has_only_audit(folder: str) -> bool:
     return os.path.isdir(folder) and os.listdir(folder) == ["audit.md"]
 
 
+def is_read_only_job(inventory: str) -> bool:
+    return "AWX_PRIVATE_DATA_DIR" in os.environ and not os.access(inventory, os.W_OK)
+
+
+def home_of(inventory: str) -> str:
+    """Return the directory for the controller's files. A job with a read-only project has it in its container."""
+    return os.path.join(tempfile.gettempdir() if is_read_only_job(inventory) else inventory, HIDDEN)
+
+
 def place(inventory: str, term: str, ignored: t.Iterable[str] = ()) -> str:
     """What exists keeps its place. A directory that ansible.cfg hides by ``ignored`` (ignore_patterns) is used too."""
     name = NAMES[term]
-    hidden, beside = os.path.join(inventory, HIDDEN, name), os.path.join(inventory, name)
-    if os.path.lexists(hidden):
+    hidden, beside = os.path.join(home_of(inventory), name), os.path.join(inventory, name)
+    if os.path.lexists(hidden) or (is_read_only_job(inventory) and not os.path.lexists(beside)):
         return hidden
     return beside if (os.path.lexists(beside) and not has_only_audit(beside)) or any(re.search(pattern, name) for pattern in ignored) else hidden
 

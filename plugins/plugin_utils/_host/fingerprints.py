@@ -27,7 +27,7 @@ from .._catalog.sources import COLLECTION, ROLES
 # These only steer a run, name paths on the controller, or have a check of their own.
 IGNORED = re.compile(
     r"rollout_(?!keeper).*|(probe|image_scan|platform_canary|platform_leaf)_.*|registry_(images|locked|sources)"
-    r"|platform_(restart|fast_path|module_cache|secure_logging|pki_dir|verified_backup|ca_certificate)"
+    r"|platform_(restart|fast_path|module_cache|secure_logging|pki_dir|verified_backup|ca_certificate|inventory_source)"
     r"|(platform_update|registry_build)_.*|backup_example_image|__site_in_full"
 )
 # The keys of an application that only its own release reads.

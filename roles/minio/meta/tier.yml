@@ -28,7 +28,7 @@ update:
   refused:
     - difference: minio.command in another order
       advice: >-
-        its nodes are listed in another order than when they were started, and would refuse their drives. AWX does not keep the order of a group. Set
+        its nodes are listed in another order than when they were started, and would refuse their drives. Set
         minio_members to their addresses as the current release lists them (minio/current/compose.yml in platform_root), and run again.
     - difference: "single-drive: "
       advice: >-

@@ -52,6 +52,7 @@ def awx(tmp_path_factory: pytest.TempPathFactory) -> Awx:
     # The CA's hosts would end every job in its first play.
     write_files(shared, {"main.yml": {**yaml.safe_load((shared / "main.yml").read_text()), "platform_state_hosts": [], "platform_images": images}})
     machine.succeed("ansible-playbook", "playbooks/secrets.yml", "-i", "inventories/prod", "-e", "secrets_singly=true")
+    machine.commit(machine.project)
     return Awx(machine, "prod", password, "deploy")
 
 

@@ -66,3 +66,24 @@ def test_a_job_reads_the_inventory_as_the_shell_does(tmp_path):
     write_files(tmp_path, {"job/bin/hosts": synced(machine, source)})
     words = ["play.yml", "-i", tmp_path / "job/bin/hosts", "-e", json.dumps({"platform_inventory_source": source})]
     assert "ZONE AREA south z a 1.10" in machine.succeed("ansible-playbook", *words, AWX_PRIVATE_DATA_DIR=str(tmp_path))
+
+
+def test_a_job_has_the_order_of_the_project_s_hosts_and_its_tunnel_has_the_job_s_login(tmp_path):
+    machine, source = Machine(tmp_path), "inventories/prod/hosts.yml"
+    hosts = {name: {"ansible_host": f"127.0.0.{number}"} for number, name in enumerate("bca", 1)}
+    groups = {"web": {"hosts": dict.fromkeys("cab")}, "data": {"hosts": dict.fromkeys("ac")}}
+    inventory = {"all": {"hosts": hosts, "children": {**groups, "both": {"children": dict.fromkeys(groups)}}}}
+    tunnel = "{{ (lookup('file', lookup('novacorrente.platform.hosts', 'tunnel')) | from_json).hosts[0].ssh }}"
+    seen = {"copy": {"content": {"groups": "{{ groups | dict2items }}", "ssh": tunnel}, "dest": "{{ output }}"}}
+    play = {"hosts": "{{ lookup('novacorrente.platform.hosts', 'managed') }}", "gather_facts": False}
+    play["tasks"] = [{**seen, "delegate_to": "localhost", "run_once": True}]
+    files = {source: json.dumps(inventory), "inventories/prod/.known_hosts": ""}
+    write_files(machine.project, {**files, "play.yml": [{"import_playbook": f"{PLAYBOOKS}/internal/begin.yml"}, play]})
+    write_files(tmp_path, {"job/bin/hosts": synced(machine, source)})
+    machine.succeed("ansible-playbook", "play.yml", "-i", source, "-e", f"output={tmp_path}/shell.json")
+    words = ["-i", tmp_path / "job/bin/hosts", "-u", "robot", "-e", f"platform_inventory_source={source}"]
+    words += ["-e", f"output={tmp_path}/job.json"]
+    machine.succeed("ansible-playbook", "play.yml", *words, AWX_PRIVATE_DATA_DIR=str(tmp_path))
+    shell, job = (json.loads((tmp_path / name).read_text()) for name in ("shell.json", "job.json"))
+    assert job["groups"] == shell["groups"]
+    assert "-l robot" in " ".join(job["ssh"]) and "inventories/prod/.known_hosts" in " ".join(job["ssh"])
