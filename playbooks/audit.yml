@@ -12,4 +12,10 @@
   become: true
   tasks:
     - name: Audit the hosts
-      ansible.builtin.include_role: {name: novacorrente.platform.host, tasks_from: audit.yml, rolespec_validate: false}
+      block:
+        - name: Run the audit
+          ansible.builtin.include_role:
+            {name: novacorrente.platform.host, tasks_from: audit.yml, rolespec_validate: false}
+      always:
+        - name: Add the report to the job's artifacts
+          ansible.builtin.import_tasks: internal/tasks/job_report.yml

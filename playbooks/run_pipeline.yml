@@ -80,6 +80,12 @@
           delay: 1
           no_log: true
 
+        - name: Add the run to the job's artifacts
+          ansible.builtin.import_tasks: internal/tasks/job_report.yml
+          vars:
+            job_report:
+              pipeline: "{{ run_state.json.runs | selectattr('run_id', 'eq', run_queued.json.run_id) | first }}"
+
         - name: Say how it went
           ansible.builtin.assert:
             that: run_result.status != 'failed'

@@ -8,3 +8,6 @@
   tasks:
     - name: Save the CA on the hosts
       ansible.builtin.import_tasks: ../../roles/tls/tasks/state_save.yml
+
+    - name: Keep the reports of a job too
+      ansible.builtin.import_tasks: tasks/job_report.yml

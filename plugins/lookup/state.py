@@ -24,6 +24,7 @@ options:
       - V(missing secrets) and V(missing images) match no host unless that play has found work for them.
       - V(missing end) matches no host. In a dry run that lacks secrets or images, neither does any later play.
       - V(fact cache) says whether facts can be left from an earlier run.
+      - V(job reports) gives the content of the reports in V(reports), for the artifacts of a job of AWX.
       - V(archives) gives the directories C(pki) and C(inventory) for the escrow, each as a tar file in base64. They are secret.
     type: list
     elements: str
@@ -56,9 +57,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import manager_of, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import escrow
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import job_reports
 
 MISSING = ("missing", "missing secrets", "missing images", "missing end")
-TERMS = (*places.NAMES, "inventory", "archives", "begin", "kept", "fact cache", *MISSING)
+TERMS = (*places.NAMES, "inventory", "archives", "job reports", "begin", "kept", "fact cache", *MISSING)
 
 
 def has_fact_cache() -> bool:
@@ -81,6 +83,8 @@ class LookupModule(LookupBase):
         term, variables = terms[0], variables or {}
         if term == "fact cache":
             return [has_fact_cache()]
+        if term == "job reports":
+            return [job_reports(self.run(["reports"], variables)[0])]
         if term in MISSING:
             return ["all" if self.has_work(term, variables) else "nobody"]
         if term in ("begin", "kept"):

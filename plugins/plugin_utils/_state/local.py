@@ -89,6 +89,15 @@ class Local:
             write_file(path, TreeFile(os.path.basename(path), base64.b64decode(content), f"{mode:04o}"), None)
 
 
+def job_reports(directory: str) -> dict[str, t.Any]:
+    """Return the reports below a directory by their paths: Markdown as text, and a rollout's JSON as data."""
+    folder, found = pathlib.Path(directory), {}
+    for path in sorted([*folder.rglob("*.md"), *folder.glob("*/report.json")]):
+        text = path.read_text(encoding="utf-8", errors="replace")
+        found[str(path.relative_to(folder))] = json.loads(text) if path.suffix == ".json" else text
+    return found
+
+
 def report_files(directory: str, run: str) -> dict[str, str]:
     """The option `reports` of the module state_copy."""
     folder = pathlib.Path(directory)

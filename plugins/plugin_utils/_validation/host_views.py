@@ -134,8 +134,8 @@ class Resolver:
         names = {name for name in view.raw if not name.startswith("ansible_")}
         names -= {"groups", "group_names", "hostvars", "inventory_dir", "inventory_file", "inventory_hostname", "inventory_hostname_short"}
         names -= {"omit", "playbook_dir", "play_hosts", "role_name", "role_names", "role_path", "environment"}
-        # The artifact of status.yml, which a workflow of AWX passes to the jobs that follow.
-        names -= {"platform_status"}
+        # Artifacts, which a workflow of AWX passes to the jobs that follow.
+        names -= {"platform_status", "platform_report"}
         return names - self.registered.get(view.name, set())
 
     def all_values(self, view: HostView) -> dict[str, t.Any]:
