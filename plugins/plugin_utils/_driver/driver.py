@@ -12,6 +12,7 @@ import threading
 import time
 import typing as t
 
+from .._awx import revisions
 from .._base.values import plain
 from .._monitoring import notifications, silences
 from .._rollout import steps
@@ -119,7 +120,7 @@ class Driver:
             case "say":
                 return lambda: {"said": arguments["lines"]}
             case "checkout":
-                return functools.partial(self.site.context().admission(), arguments["deployed"])
+                return functools.partial(revisions.admission(self.site.context()), arguments["deployed"])
             case "probe_program":
                 return self.for_probe(arguments["do"])
             case "alert_silence":
