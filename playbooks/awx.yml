@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Creates the platform's project, inventories, credentials, job templates, schedules and workflow in AWX (docs/awx.md). Needs no inventory.
+# Run it in the project's directory, where it checks that each environment's inventory can work in a job.
 #   ansible-playbook playbooks/awx.yml -e @awx-settings.yml
 - name: Configure AWX
   hosts: localhost

@@ -30,6 +30,11 @@ DOCUMENTATION:
       elements: dict
       default: []
       version_added: 0.3.0
+    checks:
+      description: Whether the inventories below the current directory are checked too. That adds to C(problems), and gives C(warnings).
+      type: bool
+      default: false
+      version_added: 0.6.0
 
 EXAMPLES: |
   - name: Show what is wrong with the settings

@@ -14,7 +14,9 @@ from ansible.errors import AnsibleFilterError
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import join
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of, leftovers, with_leftovers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.findings import findings_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import notification_differs, objects
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.settings import completed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import addresses as dns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import options_of
@@ -56,8 +58,15 @@ def app_leftovers(catalog: t.Any, hostvars: t.Any) -> dict[str, dict[str, list[s
     return leftovers(catalog, {host: fact_of(hostvars[host]) for host in hostvars})
 
 
-def awx_objects(given: t.Mapping[str, t.Any], templates: t.Mapping[str, t.Any], questions: t.Mapping[str, t.Any], stored: t.Any = ()) -> dict[str, t.Any]:
-    return objects(plain(given), options_of(os.path.join(ROLES, "awx")), plain(templates), plain(questions), plain(stored))
+def awx_objects(
+    given: t.Mapping[str, t.Any], templates: t.Mapping[str, t.Any], questions: t.Mapping[str, t.Any], stored: t.Any = (), checks: bool = False
+) -> dict[str, t.Any]:
+    options = options_of(os.path.join(ROLES, "awx"))
+    found = objects(plain(given), options, plain(templates), plain(questions), plain(stored))
+    if checks and not found["problems"]:
+        findings = findings_of(completed(plain(given), options)["awx_environments"])
+        found.update(problems=findings.errors, warnings=findings.warnings)
+    return found
 
 
 def edge_routing(catalog: t.Any, hostvars: t.Any, domain: str, overrides: t.Any, unrouted: t.Container[str] = ()) -> dict[str, t.Any]:

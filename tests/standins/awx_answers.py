@@ -13,7 +13,7 @@ ANSWERS: Values = {
     **dict.fromkeys(("neo4j_rebuild_member", "neo4j_rebuild_from"), "node1"),
     **dict.fromkeys(("ca_rotation_pause", "neo4j_rebuild_outage", "scan_only_with_gate", "gate_wait"), "true"),
     **dict.fromkeys(("validate_online", "maintenance_reboot", "restore_safety_copy"), "false"),
-    **dict.fromkeys(("rollback_failed_only", "restore_end"), "false"),
+    **dict.fromkeys(("rollback_failed_only", "restore_end", "deploy_overwrite"), "false"),
     **dict.fromkeys(("gate_healthy_deadline", "postgresql_upgrade_timeout", "run_timeout"), 60),
     **dict.fromkeys(("test_release_app", "preview_app"), "web"),
     **dict.fromkeys(("test_release_image", "test_release_from", "preview_image"), "127.0.0.1:1/web:1.10"),

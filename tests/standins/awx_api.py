@@ -59,6 +59,7 @@ FIELDS = {
     "users": "username first_name last_name email is_superuser is_system_auditor password",
     "teams": f"{NAMED} organization",
     "roles": "name",
+    "labels": "name organization",
 }
 ROLES = {"teams": "admin member read", "job_templates": "admin execute read", "workflow_job_templates": "admin execute read approval"}
 # Read-only fields that awx.awx sends.
@@ -68,7 +69,7 @@ NOTIFIED = [f"notification_templates_{event}" for event in ("started", "success"
 RELATIONS = {
     "organizations": ["users"],
     "roles": ["users", "teams"],
-    "job_templates": ["credentials", *NOTIFIED],
+    "job_templates": ["credentials", "labels", *NOTIFIED],
     "workflow_job_templates": [*NOTIFIED, "notification_templates_approvals"],
     "workflow_job_template_nodes": ["success_nodes", "failure_nodes", "always_nodes"],
 }
@@ -201,6 +202,8 @@ class Awx:
             # api/serializers.py, JobTemplateSerializer.get_summary_fields.
             attached = [self.objects[number] for number in stored["credentials"]]
             summary["credentials"] = [{key: each[key] for key in ("id", "name", "kind")} for each in attached]
+            labels = [{key: self.objects[number][key] for key in ("id", "name")} for number in stored["labels"]]
+            summary["labels"] = {"count": len(labels), "results": labels[:10]}
         password = {"password": HIDDEN} if "password" in found else {}
         return {**found, **password, "type": kind, "url": url, "related": related, "summary_fields": summary, "scm_revision": ""}
 

@@ -132,6 +132,14 @@ class Objects:
                 attached = each["summary_fields"]["credentials"]
         return names + [str(each["id"]) for each in attached if each["kind"] not in kinds and each["name"] not in names]
 
+    def job_labels(self, key: str, job: str) -> list[str]:
+        """Return a template's label, and those that somebody has added in AWX."""
+        ours, added = {each["label"] for each in self.templates.values()}, []
+        for each in self.stored:
+            if each["type"] == "job_template" and each["name"] == job:
+                added = [label["name"] for label in each["summary_fields"].get("labels", {}).get("results", ())]
+        return [self.templates[key]["label"], *(name for name in added if name not in ours)]
+
     def queries(self) -> list[Object]:
         """What has to be read from AWX before the first change."""
         organization = self.settings["awx_organization"]
@@ -160,6 +168,7 @@ class Objects:
             "inventory": f"{self.name} {environment['name']}",
             "execution_environment": self.name,
             "credentials": self.job_credentials(environment, name),
+            "labels": self.job_labels(key, name),
             # A job's own inventory is a generated script, without disabled hosts.
             "extra_vars": {"platform_inventory_source": source_path(environment)},
             "survey_enabled": bool(spec),
@@ -226,6 +235,7 @@ class Objects:
             "projects": [{**project, **uses(git)}],
             "inventories": [{"name": f"{self.name} {each['name']}"} for each in self.environments],
             "inventory_sources": [self.inventory_source(each) for each in self.environments],
+            "labels": sorted({self.templates[key]["label"] for _environment, key in jobs}),
             "job_templates": [self.job_template(each, key) for each, key in jobs],
             "schedules": schedules,
             "workflows": self.workflows(),

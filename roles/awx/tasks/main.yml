@@ -1,13 +1,16 @@
 ---
 - name: Work out the objects
   ansible.builtin.set_fact:
-    __awx: "{{ __awx_settings | novacorrente.platform.awx_objects(__awx_templates, __awx_questions) }}"
+    __awx: "{{ __awx_settings | novacorrente.platform.awx_objects(__awx_templates, __awx_questions, checks=true) }}"
   no_log: "{{ __awx_no_log }}"
 
-- name: Refuse settings that cannot work
+- name: Refuse settings and inventories that cannot work
   ansible.builtin.fail:
     msg: "{{ ['Nothing was changed.'] + __awx.problems }}"
   when: __awx.problems | length > 0
+
+- name: Keep the warnings for the end
+  ansible.builtin.set_fact: {__awx_warnings: "{{ __awx.warnings }}"}
 
 - name: Check that the collection awx.awx is installed
   ansible.builtin.fail:
@@ -60,6 +63,15 @@
 # Included, so that Ansible looks for awx.awx only after the check above.
 - name: Create the objects
   ansible.builtin.include_tasks: objects.yml
+
+- name: Say where the daily templates are
+  ansible.builtin.debug:
+    msg: "The daily templates: {{ __awx.url }}/#/templates?template.labels__name__icontains=daily"
+
+- name: Warn of what the inventories need
+  ansible.builtin.debug:
+    msg: "{{ __awx_warnings }}"
+  when: __awx_warnings | length > 0
 
 - name: Warn of jobs that would log in as root
   ansible.builtin.debug:

@@ -97,6 +97,13 @@
       loop_control: {label: "{{ item.name }}"}
       register: __awx_made_sources
 
+    - name: Create the labels
+      awx.awx.label:
+        name: "{{ item }}"
+        organization: "{{ awx_organization }}"
+      loop: "{{ [] if __awx_incomplete else __awx.labels }}"
+      register: __awx_made_labels
+
     - name: Create the job templates
       awx.awx.job_template:
         name: "{{ item.name }}"
@@ -106,6 +113,7 @@
         inventory: "{{ item.inventory }}"
         execution_environment: "{{ item.execution_environment }}"
         credentials: "{{ item.credentials }}"
+        labels: "{{ item.labels }}"
         extra_vars: "{{ item.extra_vars }}"
         survey_enabled: "{{ item.survey_enabled }}"
         survey_spec: "{{ item.survey_spec }}"

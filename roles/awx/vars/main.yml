@@ -11,6 +11,11 @@ __awx_questions:
     choices: [strict, no_worse, forced]
     default: strict
   rollout_forced_because: {title: Reason for forcing, help: Needed with the policy forced. It goes into the journal.}
+  deploy_overwrite:
+    title: Replace a newer deployment
+    help: With true, this commit is deployed although it lacks what was deployed last.
+    choices: &boolean ["true", "false"]
+    default: "false"
   rollback_tier: {title: Tier, help: The tier or application to roll back. Blank for the whole platform.}
   rollback_to: {title: Release, help: "A release that is kept, or its image's tag. Blank for the last known good one."}
   rollback_app: {title: Application, help: The application to roll back with its data., required: true}
@@ -19,7 +24,7 @@ __awx_questions:
   rollback_failed_only:
     title: Only after a failed rollout
     help: With true, nothing is rolled back unless a member runs a release that has not passed its final gate.
-    choices: &boolean ["true", "false"]
+    choices: *boolean
     default: "false"
   validate_online: {title: Ask the hosts, help: "With false, only the inventory is checked.", choices: *boolean, default: "true"}
   repair_lock: {title: Run, help: The name of the run whose lock is released. That run stops at its next step., required: true}
@@ -80,58 +85,74 @@ __awx_questions:
 
 # The job templates. `playbook` is the template's name unless given. `changes` overrides parts of its questions. With `check` a dry run is offered at launch.
 # `for` is the lowest role of platform_people that may launch it; by default only admins may.
+# AWX filters its list by `label`.
 __awx_templates:
   site:
+    label: daily
     for: deployer
-    description: Converge the whole platform.
-    survey: [platform_restart, rollout_policy, rollout_forced_because]
+    description: Deploy the whole platform.
+    survey: [platform_restart, rollout_policy, rollout_forced_because, deploy_overwrite]
     check: true
   rolling_update:
+    label: releases
     for: deployer
     description: Validate, then roll out one tier.
-    survey: [tier, platform_restart, rollout_policy, rollout_forced_because]
+    survey: [tier, platform_restart, rollout_policy, rollout_forced_because, deploy_overwrite]
     check: true
   tier:
+    label: releases
     for: deployer
     description: Roll out one tier without validation.
-    survey: [tier, platform_restart, rollout_policy, rollout_forced_because]
+    survey: [tier, platform_restart, rollout_policy, rollout_forced_because, deploy_overwrite]
     check: true
   rollback:
+    label: daily
     for: deployer
     description: Roll back to the last known good release set that differs from what runs.
     survey: [rollback_tier, rollback_to, rollback_failed_only, rollout_policy, rollout_forced_because]
   maintenance:
+    label: hosts
     description: Upgrade packages and reboot, one host at a time.
     survey: [maintenance_hosts, maintenance_packages, maintenance_reboot, rollout_policy, rollout_forced_because]
     check: true
-  validate: {for: viewer, description: Check the inventory and the hosts., survey: [validate_online]}
+  validate: {label: checks, for: viewer, description: Check the inventory and the hosts., survey: [validate_online]}
   # plan.yml refuses an empty tier, and only admins may break a lock. So each has a template with and one without the question.
-  plan: {for: viewer, description: Show what a rollout would do.}
-  plan_tier: {for: viewer, description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
-  repair: {for: deployer, description: Undo what a dead rollout left open.}
-  repair_lock: {description: "Release the lock of a run that seems to be alive, and undo what it left open.", playbook: repair, survey: [repair_lock]}
-  clean: {for: deployer, description: Remove the images that no release needs.}
-  grow: {description: Take a one-host platform to the hosts that the inventory now has., check: true}
-  move: {description: Move a one-host platform to the server that the inventory names., survey: [move_from]}
-  move_cancel: {description: Give up a move before its switch., survey: [move_from]}
-  move_finish: {description: End the forwarding after a move., survey: [move_from]}
-  drift: {for: viewer, description: Fail if a member does not run what the inventory asks for.}
-  update: {for: deployer, description: Test and roll out one newer image., check: true}
-  scan_images: {description: Check the running images for known vulnerabilities., survey: [scan_only_with_gate]}
-  alert_test: {for: deployer, description: Send a test alert through each channel., survey: [alert_test_only]}
-  audit: {description: Audit the hosts and write a report.}
-  waf_exclusions: {description: Propose exclusions from the log of the web application firewall.}
-  status: {for: viewer, description: Report the health of the platform.}
-  gate: {for: viewer, description: Ask the gate of one tier., survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]}
-  certificates: {description: Renew the certificates that are due., survey: [rollout_policy, rollout_forced_because]}
-  ca_rotation: {description: Replace the private CA., survey: [ca_rotation_pause]}
-  backup: {for: deployer, description: Back up now., survey: [backup_tier]}
+  plan: {label: daily, for: viewer, description: Show what a rollout would do.}
+  plan_tier: {label: releases, for: viewer, description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
+  repair: {label: repairs, for: deployer, description: Undo what a dead rollout left open.}
+  repair_lock:
+    label: repairs
+    description: Release the lock of a run that seems to be alive, and undo what it left open.
+    playbook: repair
+    survey: [repair_lock]
+  clean: {label: hosts, for: deployer, description: Remove the images that no release needs.}
+  grow: {label: hosts, description: Take a one-host platform to the hosts that the inventory now has., check: true}
+  move: {label: hosts, description: Move a one-host platform to the server that the inventory names., survey: [move_from]}
+  move_cancel: {label: hosts, description: Give up a move before its switch., survey: [move_from]}
+  move_finish: {label: hosts, description: End the forwarding after a move., survey: [move_from]}
+  drift: {label: checks, for: viewer, description: Fail if a member does not run what the inventory asks for.}
+  update: {label: releases, for: deployer, description: Test and roll out one newer image., check: true}
+  scan_images: {label: checks, description: Check the running images for known vulnerabilities., survey: [scan_only_with_gate]}
+  alert_test: {label: checks, for: deployer, description: Send a test alert through each channel., survey: [alert_test_only]}
+  audit: {label: checks, description: Audit the hosts and write a report.}
+  waf_exclusions: {label: checks, description: Propose exclusions from the log of the web application firewall.}
+  status: {label: daily, for: viewer, description: Report the health of the platform.}
+  gate:
+    label: checks
+    for: viewer
+    description: Ask the gate of one tier.
+    survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]
+  certificates: {label: hosts, description: Renew the certificates that are due., survey: [rollout_policy, rollout_forced_because]}
+  ca_rotation: {label: hosts, description: Replace the private CA., survey: [ca_rotation_pause]}
+  backup: {label: data, for: deployer, description: Back up now., survey: [backup_tier]}
   restore_drill:
+    label: daily
     description: Verify the backups by a restore beside the platform.
     survey: [restore_to]
     changes:
       restore_to: {required: false, help: "A time in UTC such as 2026-12-17T14:30:00Z. Blank for the newest backups."}
   restore_beside:
+    label: data
     description: Restore a backup into temporary servers on the backup host.
     survey: [restore_tier, restore_to, restore_hours, restore_end]
     changes:
@@ -139,47 +160,55 @@ __awx_templates:
       restore_to: {required: false, default: newest}
   # For admins, since any image that is named here reads data that is not masked yet.
   test_release:
+    label: releases
     description: Test a release on a copy of the newest backup.
     survey: [test_release_app, test_release_image, test_release_from]
   preview:
+    label: releases
     description: Start, remove or list previews on masked copies of the data.
     survey: [preview_action, preview_name, preview_app, preview_image, preview_hours]
   restore:
+    label: daily
     description: Replace the platform's data by those of a backup.
     survey: [restore_tier, restore_to, restore_only, restore_safety_copy, restore_confirm]
   rollback_with_data:
+    label: data
     description: Return an application to its release and data from before the last migration.
     survey: [rollback_app, rollback_point, restore_confirm]
   db_import:
+    label: data
     description: Replace an application's database by a dump that is on a host.
     survey: [db_import_app, db_import_service, db_import_host, db_import_file, db_import_from, db_import_confirm]
   # An empty restore_tier would override the playbook's own list of all tiers.
   disaster_recovery:
+    label: repairs
     description: Rebuild the platform on empty hosts and restore all data.
     survey: [restore_to, restore_confirm]
     changes:
       restore_to: {required: false, default: newest}
   rebuild:
+    label: repairs
     description: Build a cluster again from its backup, after the loss of its quorum.
     survey: [restore_tier, restore_to, restore_confirm]
     changes:
       restore_to: {required: false, default: newest}
-  minio_grow: {description: Replace the single node of MinIO by a cluster., survey: [restore_confirm]}
-  stop: {description: Stop all members of some tiers., survey: [stop_tier, stop_confirm]}
-  remove_host: {description: Take a host out of the platform., survey: [remove_host]}
-  contract: {description: Remove the data that only older releases of the API need., survey: [contract_confirm]}
-  mongodb_finalize: {description: Finalize an upgrade of MongoDB., survey: [mongodb_finalize_burn_in, mongodb_finalize_confirm]}
+  minio_grow: {label: hosts, description: Replace the single node of MinIO by a cluster., survey: [restore_confirm]}
+  stop: {label: repairs, description: Stop all members of some tiers., survey: [stop_tier, stop_confirm]}
+  remove_host: {label: hosts, description: Take a host out of the platform., survey: [remove_host]}
+  contract: {label: releases, description: Remove the data that only older releases of the API need., survey: [contract_confirm]}
+  mongodb_finalize: {label: data, description: Finalize an upgrade of MongoDB., survey: [mongodb_finalize_burn_in, mongodb_finalize_confirm]}
   postgresql_upgrade:
+    label: data
     description: Upgrade PostgreSQL to another major version.
     survey: [postgresql_upgrade_to, postgresql_upgrade_timeout, postgresql_upgrade_confirm]
-  neo4j_rebuild: {description: Rebuild a member of Neo4j., survey: [neo4j_rebuild_member, neo4j_rebuild_from, neo4j_rebuild_outage]}
-  run_pipeline: {for: deployer, description: Run the data pipeline now., survey: [run_tables, run_timeout]}
-  host: {description: Prepare the hosts. A step of site., check: true}
-  tls: {description: Issue certificates of the private CA. A step of site., check: true}
-  docker: {description: Prepare the container engine. A step of site., check: true}
-  registry: {description: Set up the image registry. A step of site., check: true}
-  prometheus: {description: Set up the monitoring. A step of site., check: true}
-  backup_host: {description: Set up the backups. A step of site., check: true}
+  neo4j_rebuild: {label: repairs, description: Rebuild a member of Neo4j., survey: [neo4j_rebuild_member, neo4j_rebuild_from, neo4j_rebuild_outage]}
+  run_pipeline: {label: daily, for: deployer, description: Run the data pipeline now., survey: [run_tables, run_timeout]}
+  host: {label: steps, description: Prepare the hosts. A step of site., check: true}
+  tls: {label: steps, description: Issue certificates of the private CA. A step of site., check: true}
+  docker: {label: steps, description: Prepare the container engine. A step of site., check: true}
+  registry: {label: steps, description: Set up the image registry. A step of site., check: true}
+  prometheus: {label: steps, description: Set up the monitoring. A step of site., check: true}
+  backup_host: {label: steps, description: Set up the backups. A step of site., check: true}
 
 __awx_option_names: "{{ (lookup('ansible.builtin.file', role_path ~ '/meta/argument_specs.yml') | from_yaml).argument_specs.main.options | list }}"
 __awx_settings: "{{ dict(__awx_option_names | zip(query('ansible.builtin.vars', *__awx_option_names)),

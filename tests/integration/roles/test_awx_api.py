@@ -111,6 +111,7 @@ def test_everything_is_created_and_a_second_run_changes_nothing(tmp_path: pathli
     assert awx.named("schedules", f"{NAME} prod: update")["enabled"] is False
     restore = awx.named("job_templates", f"{NAME} prod: restore")
     assert [each["variable"] for each in restore["survey_"]["spec"]] == templates["restore"]["survey"] and restore["survey_enabled"]
+    assert names(restore["labels"]) == ["daily"]
     assert names([restore["inventory"], *restore["credentials"]]) == ["prod", "prod SSH", "prod vault"]
     assert (names(restore["notification_templates_error"]), names(restore["notification_templates_success"])) == (["mail"], ["hook"])
     assert awx.named("credentials", f"{NAME} prod vault")["inputs"] == {"vault_password": BRACES, "vault_id": "platform"}

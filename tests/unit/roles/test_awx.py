@@ -37,6 +37,7 @@ READ_ELSEWHERE = {
     "platform_restart": ("roles/rollout/tasks/stage.yml", "tasks_from: stage.yml"),
     "rollout_policy": ("plugins/plugin_utils/_rollout/calls.py", "tasks/phase.yml"),
     "rollout_forced_because": ("plugins/plugin_utils/_rollout/calls.py", "tasks/phase.yml"),
+    "deploy_overwrite": ("plugins/plugin_utils/_rollout/inputs.py", "rollout_deploys: true"),
     "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "rollback_to": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "move_from": ("roles/move/tasks/check.yml", "tasks_from: check.yml"),
@@ -202,6 +203,17 @@ def test_an_attached_credential_stays_unless_the_settings_have_its_kind(given, o
     assert site["credentials"] == ["Platform prod SSH", *others]
 
 
+def test_the_daily_templates_have_their_label_and_one_from_awx_stays():
+    labels = {"labels": {"results": [{"name": "steps"}, {"name": "by hand"}]}, "credentials": []}
+    stored = [{"type": "job_template", "name": "Platform prod: site", "summary_fields": labels}]
+    found = awx_objects({**GIVEN, "awx_environments": [PROD], "awx_workflow": []}, TEMPLATES, QUESTIONS, stored)
+    daily = {each["name"].partition(": ")[2] for each in found["job_templates"] if "daily" in each["labels"]}
+    assert daily == {"site", "plan", "rollback", "status", "restore", "restore_drill", "run_pipeline"}
+    assert found["job_templates"][0]["labels"] == ["daily", "by hand"]
+    documented = re.findall(r"(?m)^\| `([a-z]+)` \|", (REPOSITORY / "docs/awx.md").read_text(encoding="utf-8"))
+    assert found["labels"] == sorted(documented)
+
+
 def test_an_environment_whose_jobs_would_log_in_as_root_is_named():
     environments = [{**PROD, "name": "staging", "ssh_user": "operator"}, PROD]
     assert objects(awx_environments=environments)["without_user"] == [{"name": "prod"}]
@@ -223,6 +235,6 @@ def test_a_hidden_secret_is_no_difference(stored: dict[str, str], differs: bool)
 
 
 def test_the_example_in_the_documentation_is_accepted() -> None:
-    (example,) = re.findall(r"(?s)```yaml\n(awx_url.*?)```", (REPOSITORY / "docs/awx.md").read_text(encoding="utf-8"))
+    (example,) = re.findall(r"(?s)```yaml\n( *awx_url.*?)```", (REPOSITORY / "docs/awx.md").read_text(encoding="utf-8"))
     settings = yaml.safe_load(re.sub(r'ssh_key: ".*"', lambda _match: f"ssh_key: {json.dumps(KEY)}", example))
     assert objects(**settings)["problems"] == []
