@@ -19,6 +19,7 @@ GROUPS = ("edge", "frontend", "api", "worker", "minio", "mongodb", "neo4j", "red
 WITHOUT_STORES = {"platform_central_logs": False, "platform_traces": False}
 FIRST_DEPLOYMENT = pages.section("inventories/README.md", "The first deployment")
 DEPLOY, RUN_PIPELINE = re.findall(r"(?m)^ +(ansible-playbook .*)$", FIRST_DEPLOYMENT)
+(SHOW_PASSWORD,) = re.findall(r"(?m)^ +(ansible localhost .*)$", FIRST_DEPLOYMENT)
 
 
 def own_settings() -> dict[str, t.Any]:

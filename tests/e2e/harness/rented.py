@@ -9,7 +9,7 @@ import subprocess
 import tempfile
 import time
 
-from harness import internet, lab_hosts, prod_copy, support
+from harness import demo, internet, lab_hosts, prod_copy, support
 from harness.lab_hosts import docker
 
 SERVERS = {"rented1": 211, "rented2": 212, "rented3": 213}
@@ -51,9 +51,9 @@ def typed(command: str, given: str = "", succeeds: bool = True) -> support.Run:
 
 def secret(name: str) -> str:
     """Reads the vault as the manual says, and past the log."""
-    view = f"cd {CLONE}; . .cache/env; ansible-vault view inventories/prod/group_vars/all/vault.yml"
-    vault = docker("exec", f"--user={USER}", container("laptop"), "bash", "-lc", view)
-    return re.findall(rf"(?m)^{name}: ['\"]?([^'\"\n]+)", vault)[0]
+    view = f"cd {CLONE}; . .cache/env; {demo.SHOW_PASSWORD.replace('api_admin_password', name)}"
+    shown = docker("exec", f"--user={USER}", container("laptop"), "bash", "-lc", view)
+    return re.findall(rf"{name}\"?: ['\"]?([^'\"\n]+)", shown)[0]
 
 
 def create() -> None:

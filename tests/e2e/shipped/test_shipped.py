@@ -21,7 +21,7 @@ pytestmark = pytest.mark.rare
 
 PAGE = "inventories/README.md"
 STEPS = re.findall(r"(?m)^ {7}(\S.*)$", pages.section(PAGE, "The first deployment"))
-*SET_UP, DEPLOY, RUN_PIPELINE = STEPS
+*SET_UP, DEPLOY, RUN_PIPELINE, _SHOW_PASSWORD = STEPS
 EDGES = {name: ADDRESSES[name] for name in ("node1", "node2")}
 FREE_ADDRESS = "198.18.0.214"
 # What the refusal of root advises.
