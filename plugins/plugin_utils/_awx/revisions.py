@@ -9,6 +9,8 @@ Private to this collection.
 
 from __future__ import annotations
 
+import collections
+import copy
 import os
 import time
 import typing as t
@@ -21,7 +23,8 @@ Admit = t.Callable[[Values], dict[str, t.Any]]
 
 MOST_COMMITS = 500
 DIGITS = 12
-ADVICE = "Push it, and sync the project in AWX. To deploy this job's commit instead, answer true to 'Replace a newer deployment', which sets deploy_overwrite."
+ADVICE = "Push it, and sync the project in AWX. To deploy this job's commit instead, "
+ADVICE += "answer true to 'Replace a newer deployment', which sets deploy_overwrite."
 
 
 def objection(revision: str, deployed: Values) -> str:
@@ -45,30 +48,33 @@ def earlier_than(revision: str, deployed: Values) -> list[str]:
     return known[:MOST_COMMITS]
 
 
-def admit_job(answer: Values, deployed: Values, revision: str, job: str, overwrites: bool) -> dict[str, t.Any]:
+def admit_job(answer: Values, deployed: Values, revision: str, overwrites: bool) -> dict[str, t.Any]:
     """Complete the ``answer`` of checkout.admit, which has found no repository."""
     if not overwrites and (cause := objection(revision, deployed)):
         return {"refusal": f"Nothing was changed. {cause}\n{ADVICE}"}
     own = {**answer.get("checkout", deployed), "commit": revision, "earlier": earlier_than(revision, deployed)}
-    own.update(committed=int(time.time()), author="AWX", subject=f"job {job}")
+    own.update(committed=int(time.time()), author="AWX", subject=f"job {os.environ.get('JOB_ID', '')}")
     return {"commit": revision[:DIGITS], "checkout": own, "replaces": dict(deployed)}
 
 
-def admit(answer: dict[str, t.Any], deployed: Values, inventory: str, overwrites: bool) -> dict[str, t.Any]:
-    """Add what jobs need to the ``answer`` of checkout.admit, or refuse an old job."""
-    if "commit" not in answer:
-        return answer
-    revision = os.environ.get("PROJECT_REVISION", "") if "AWX_PRIVATE_DATA_DIR" in os.environ else ""
-    if revision and not answer["commit"]:
-        return admit_job(answer, deployed, revision, os.environ.get("JOB_ID", ""), overwrites)
-    if commit := answer.get("checkout", {}).get("commit"):
-        ancestors = git(inventory, "rev-list", "--topo-order", "--skip=1", f"--max-count={MOST_COMMITS}", commit)
-        answer["checkout"]["earlier"] = [each[:DIGITS] for each in ancestors.split()]
-    return answer
-
-
 def admission(inputs: t.Any) -> Admit:
-    """Return Inputs.admission with the check of jobs. It reads no more variables, so any thread can call it."""
-    inventory = str(inputs.variables.get("platform_inventory_source") or inputs.variables.get("inventory_dir") or "")
-    of_checkout, overwrites = inputs.admission(), inputs.flag("deploy_overwrite")
-    return lambda deployed: admit(of_checkout(deployed), deployed, inventory, overwrites)
+    """Return Inputs.admission, with the check of jobs. It reads no more variables, so any thread can call it."""
+    inventory, overwrites = str(inputs.variables.get("inventory_dir", "")), inputs.flag("deploy_overwrite")
+    revision = os.environ.get("PROJECT_REVISION", "") if "AWX_PRIVATE_DATA_DIR" in os.environ else ""
+    if revision:
+        # A job's platform_inventory_source is a file. checkout.admit needs the directory, which is inventory_dir.
+        inputs = copy.copy(inputs)
+        inputs.variables = collections.ChainMap({"platform_inventory_source": ""}, inputs.variables)
+    of_checkout = inputs.admission()
+
+    def admit(deployed: Values) -> dict[str, t.Any]:
+        # A job's commit may remove applications. Only a copy without any commit has to have them all.
+        answer: dict[str, t.Any] = of_checkout({**deployed, "applications": []} if revision else deployed)
+        if revision and answer.get("commit") == "":
+            return admit_job(answer, deployed, revision, overwrites)
+        if commit := answer.get("checkout", {}).get("commit"):
+            ancestors = git(inventory, "rev-list", "--topo-order", "--skip=1", f"--max-count={MOST_COMMITS}", commit)
+            answer["checkout"]["earlier"] = [each[:DIGITS] for each in ancestors.split()]
+        return answer
+
+    return admit

@@ -7,7 +7,16 @@ import subprocess
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx import revisions
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import checkout
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+
+
+class Run:
+    """The real admission of a run, with given variables."""
+
+    admission, catalog, raw = Inputs.admission, {}, {}
+
+    def __init__(self, variables, overwrites):
+        self.variables, self.flag = variables, {"deploy_overwrite": overwrites}.get
 
 
 class World:
@@ -29,9 +38,10 @@ class World:
 
     def deploy(self, project, overwrites=False):
         """Returns the refusal."""
-        inventory = str(project / "inventories/prod")
-        answer = checkout.admit(inventory, ["api"], "Ana", overwrites, self.deployed)
-        answer = revisions.admit(answer, self.deployed, inventory, overwrites)
+        variables = {"inventory_dir": str(project / "inventories/prod"), "awx_user_name": "Ana"}
+        if project == self.project:
+            variables["platform_inventory_source"] = f"{variables['inventory_dir']}/hosts.yml"
+        answer = revisions.admission(Run(variables, overwrites))(self.deployed)
         self.deployed = answer.get("checkout", self.deployed)
         return answer.get("refusal", "")
 
@@ -79,6 +89,15 @@ def test_uncommitted_changes_stay_until_a_job_has_a_later_commit(world):
     assert not world.deploy(world.laptop)
     assert "uncommitted changes of inventories/prod/hosts.yml" in world.job(first)
     assert not world.job(world.commit("edited again"))
+
+
+def test_a_later_commit_may_remove_an_application_but_not_an_update(world):
+    world.commit("1")
+    assert not world.deploy(world.laptop)
+    world.deployed["applications"] = ["old"]
+    assert not world.job(world.commit("2"))
+    world.deployed["update"] = f"web@sha256:{'a' * 64}"
+    assert "An update deployed web@" in world.job(world.commit("3"))
 
 
 def test_a_project_that_is_not_from_git_has_no_revision_to_compare(world):
