@@ -92,7 +92,10 @@ def about_job(number: int, name: str) -> Values:
 
 
 def inventory_script(exported: Values) -> str:
-    """models/inventory.py, get_script_data. Its queries have no order, so each list is in the reverse of the file's."""
+    """models/inventory.py, get_script_data. Its queries have no order, and a first import gives that of the names.
+
+    That is often the file's, so here each list is in the reverse of the file's order.
+    """
     groups = {name: group for name, group in exported.items() if name not in ("_meta", "all", "ungrouped")}
     children = {name for group in exported.values() for name in group.get("children", ())} - {"ungrouped"}
     loose = exported.get("ungrouped", {}).get("hosts", [])[::-1]
@@ -191,7 +194,7 @@ class Awx:
         self.copy_project()
         environment = {**ENVIRONMENT, **NO_PASSWORD, "AWX_PRIVATE_DATA_DIR": str(private)}
         environment.update(JOB_ID=str(self.jobs), PROJECT_REVISION=self.revision)
-        words = [*self.isolate(environment), "--playbook", job["playbook"], "--inventory", private / "inventory/hosts"]
+        words = [*self.isolate(environment), "--playbook", job["playbook"]]
         files = {
             "inventory/hosts": self.inventory,
             "env/extravars": extra_variables(job["extra_vars"], variables),

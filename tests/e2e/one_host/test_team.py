@@ -5,9 +5,9 @@ import pathlib
 import re
 
 import pytest
-from awx_jobs import Awx
+from awx_jobs import Awx, Container
 
-from harness import pages
+from harness import lab_images, pages
 
 pytestmark = pytest.mark.long
 
@@ -30,21 +30,42 @@ def test_a_stale_clone_rolls_nothing_back(notes):
     assert (notes.containers(), notes.releases("other")[0]["person"]) == (running, "Ana")
 
 
-def test_jobs_of_awx_deploy_and_roll_back(notes):
-    def launch(template, **answers):
-        code, shown = awx.launch(template, **answers)
-        assert code == 0 and not re.search("is undefined|Traceback", shown), shown[-3000:]
-
-    notes.type(pages.command("docs/awx.md", "secrets_singly=true"))
+@pytest.fixture(scope="module")
+def awx(notes):
+    notes.machine.succeed("sh", "-c", pages.command("docs/awx.md", "secrets_singly=true"))
     notes.machine.commit(notes.directory)
-    awx = Awx(notes.machine, "prod", notes.machine.home / VAULT_PASSWORD, "operator")
-    launch("rolling_update", tier="other", greeting="1.10")
+    container = Container(lab_images.execution_environment(), pathlib.Path(notes.variables["ANSIBLE_PRIVATE_KEY_FILE"]))
+    return Awx(notes.machine, "prod", notes.machine.home / VAULT_PASSWORD, "operator", container)
+
+
+def launch(awx, template, succeeds=True, **answers):
+    code, shown = awx.launch(template, **answers)
+    assert (code == 0) == succeeds and not re.search("is undefined|Traceback", shown), shown[-3000:]
+    return " ".join(shown.split())
+
+
+def test_jobs_of_awx_deploy_and_roll_back(notes, awx):
+    launch(awx, "rolling_update", tier="other", greeting="1.10")
     assert greeting(notes) == "1.10"
-    launch("rollback", rollback_tier="other")
+    launch(awx, "rollback", rollback_tier="other")
     assert greeting(notes) == "first"
 
 
+def test_a_laptop_and_jobs_take_turns_and_an_old_job_has_to_be_told_to_overwrite(notes, awx):
+    notes.edit(lambda apps: apps["other"]["env"].update(GREETING="laptop"))
+    notes.machine.commit(notes.directory)
+    notes.corrente("deploy", "other")
+    assert "newer than this job's commit" in launch(awx, "rolling_update", succeeds=False, tier="other")
+    assert greeting(notes) == "laptop"
+    launch(awx, "rolling_update", tier="other", deploy_overwrite="true")
+    assert greeting(notes) == "first"
+    awx.sync()
+    launch(awx, "rolling_update", tier="other")
+    assert greeting(notes) == "laptop"
+
+
 def test_the_steps_of_the_workflows_deploy_and_roll_back_from_a_fresh_checkout(notes):
+    before = greeting(notes)
     notes.edit(lambda apps: apps["other"]["env"].update(GREETING="second"))
     notes.machine.commit(notes.directory)
     runner = notes.clone("Runner")
@@ -57,4 +78,4 @@ def test_the_steps_of_the_workflows_deploy_and_roll_back_from_a_fresh_checkout(n
     runner.project.run("tools/ci", "deploy", "prod", **job)
     assert greeting(notes) == "second"
     runner.project.run("tools/ci", "rollback", "prod", TIER="other", **job)
-    assert greeting(notes) == "first"
+    assert greeting(notes) == before
