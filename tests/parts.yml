@@ -147,7 +147,7 @@ owner:
     pytest -m "not rare" tests/e2e/three_hosts/test_first_deployment.py tests/e2e/three_hosts/test_losses.py
     tests/e2e/three_hosts/test_changes.py tests/e2e/three_hosts/test_awx_jobs.py
   lane: alone
-  minutes: 54
+  minutes: 50
   paths: [execution-environment.yml, meta, roles/awx, "plugins/*/_awx", inventories/prod,
           inventories/README.md, examples/pipeline, roles/api, roles/frontend, roles/worker,
           roles/scheduler, roles/applier, roles/minio, roles/mongodb, roles/neo4j, roles/rollout,

@@ -34,7 +34,10 @@
       ansible.builtin.import_tasks: tasks/job_report.yml
       vars:
         job_report:
-          rollout: {run: "{{ rollout.run | default('') }}", outcome: "{{ rollout_ending.event }}", text: "{{ rollout_ending.text }}"}
+          rollout:
+            run: "{{ rollout.run | default('') }}"
+            outcome: "{{ rollout_ending.event }}"
+            text: "{{ rollout_ending.text }}"
 
     - name: End with an error if something went wrong
       ansible.builtin.fail: {msg: "{{ rollout_ending.findings }}"}

@@ -31,7 +31,7 @@ DOCUMENTATION:
       default: []
       version_added: 0.3.0
     checks:
-      description: Whether the inventories below the current directory are checked too. That adds to C(problems), and gives C(warnings).
+      description: Whether the project's inventories are checked too, which adds C(problems) and C(warnings).
       type: bool
       default: false
       version_added: 0.6.0

@@ -59,7 +59,11 @@ def app_leftovers(catalog: t.Any, hostvars: t.Any) -> dict[str, dict[str, list[s
 
 
 def awx_objects(
-    given: t.Mapping[str, t.Any], templates: t.Mapping[str, t.Any], questions: t.Mapping[str, t.Any], stored: t.Any = (), checks: bool = False
+    given: t.Mapping[str, t.Any],
+    templates: t.Mapping[str, t.Any],
+    questions: t.Mapping[str, t.Any],
+    stored: t.Any = (),
+    checks: bool = False,
 ) -> dict[str, t.Any]:
     options = options_of(os.path.join(ROLES, "awx"))
     found = objects(plain(given), options, plain(templates), plain(questions), plain(stored))

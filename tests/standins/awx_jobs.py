@@ -132,7 +132,14 @@ class Awx:
     Both stages of the workflow use one inventory. ``kept`` has all that AWX would keep of the jobs.
     """
 
-    def __init__(self, machine: Machine, environment: str, password: pathlib.Path, user: str, container: Container | None = None) -> None:
+    def __init__(
+        self,
+        machine: Machine,
+        environment: str,
+        password: pathlib.Path,
+        user: str,
+        container: Container | None = None,
+    ) -> None:
         self.machine, self.password, self.container, self.jobs = machine, password, container, 0
         self.artifacts: Values = {}
         self.kept: dict[str, str] = {}

@@ -118,7 +118,12 @@ __awx_templates:
   validate: {label: checks, for: viewer, description: Check the inventory and the hosts., survey: [validate_online]}
   # plan.yml refuses an empty tier, and only admins may break a lock. So each has a template with and one without the question.
   plan: {label: daily, for: viewer, description: Show what a rollout would do.}
-  plan_tier: {label: releases, for: viewer, description: Show what a rollout of one tier would do., playbook: plan, survey: [tier]}
+  plan_tier:
+    label: releases
+    for: viewer
+    description: Show what a rollout of one tier would do.
+    playbook: plan
+    survey: [tier]
   repair: {label: repairs, for: deployer, description: Undo what a dead rollout left open.}
   repair_lock:
     label: repairs
@@ -127,13 +132,23 @@ __awx_templates:
     survey: [repair_lock]
   clean: {label: hosts, for: deployer, description: Remove the images that no release needs.}
   grow: {label: hosts, description: Take a one-host platform to the hosts that the inventory now has., check: true}
-  move: {label: hosts, description: Move a one-host platform to the server that the inventory names., survey: [move_from]}
+  move:
+    label: hosts
+    description: Move a one-host platform to the server that the inventory names.
+    survey: [move_from]
   move_cancel: {label: hosts, description: Give up a move before its switch., survey: [move_from]}
   move_finish: {label: hosts, description: End the forwarding after a move., survey: [move_from]}
   drift: {label: checks, for: viewer, description: Fail if a member does not run what the inventory asks for.}
   update: {label: releases, for: deployer, description: Test and roll out one newer image., check: true}
-  scan_images: {label: checks, description: Check the running images for known vulnerabilities., survey: [scan_only_with_gate]}
-  alert_test: {label: checks, for: deployer, description: Send a test alert through each channel., survey: [alert_test_only]}
+  scan_images:
+    label: checks
+    description: Check the running images for known vulnerabilities.
+    survey: [scan_only_with_gate]
+  alert_test:
+    label: checks
+    for: deployer
+    description: Send a test alert through each channel.
+    survey: [alert_test_only]
   audit: {label: checks, description: Audit the hosts and write a report.}
   waf_exclusions: {label: checks, description: Propose exclusions from the log of the web application firewall.}
   status: {label: daily, for: viewer, description: Report the health of the platform.}
@@ -142,7 +157,10 @@ __awx_templates:
     for: viewer
     description: Ask the gate of one tier.
     survey: [tier, gate_phase, gate_target, gate_from, gate_wait, gate_healthy_deadline]
-  certificates: {label: hosts, description: Renew the certificates that are due., survey: [rollout_policy, rollout_forced_because]}
+  certificates:
+    label: hosts
+    description: Renew the certificates that are due.
+    survey: [rollout_policy, rollout_forced_because]
   ca_rotation: {label: hosts, description: Replace the private CA., survey: [ca_rotation_pause]}
   backup: {label: data, for: deployer, description: Back up now., survey: [backup_tier]}
   restore_drill:
@@ -195,14 +213,27 @@ __awx_templates:
   minio_grow: {label: hosts, description: Replace the single node of MinIO by a cluster., survey: [restore_confirm]}
   stop: {label: repairs, description: Stop all members of some tiers., survey: [stop_tier, stop_confirm]}
   remove_host: {label: hosts, description: Take a host out of the platform., survey: [remove_host]}
-  contract: {label: releases, description: Remove the data that only older releases of the API need., survey: [contract_confirm]}
-  mongodb_finalize: {label: data, description: Finalize an upgrade of MongoDB., survey: [mongodb_finalize_burn_in, mongodb_finalize_confirm]}
+  contract:
+    label: releases
+    description: Remove the data that only older releases of the API need.
+    survey: [contract_confirm]
+  mongodb_finalize:
+    label: data
+    description: Finalize an upgrade of MongoDB.
+    survey: [mongodb_finalize_burn_in, mongodb_finalize_confirm]
   postgresql_upgrade:
     label: data
     description: Upgrade PostgreSQL to another major version.
     survey: [postgresql_upgrade_to, postgresql_upgrade_timeout, postgresql_upgrade_confirm]
-  neo4j_rebuild: {label: repairs, description: Rebuild a member of Neo4j., survey: [neo4j_rebuild_member, neo4j_rebuild_from, neo4j_rebuild_outage]}
-  run_pipeline: {label: daily, for: deployer, description: Run the data pipeline now., survey: [run_tables, run_timeout]}
+  neo4j_rebuild:
+    label: repairs
+    description: Rebuild a member of Neo4j.
+    survey: [neo4j_rebuild_member, neo4j_rebuild_from, neo4j_rebuild_outage]
+  run_pipeline:
+    label: daily
+    for: deployer
+    description: Run the data pipeline now.
+    survey: [run_tables, run_timeout]
   host: {label: steps, description: Prepare the hosts. A step of site., check: true}
   tls: {label: steps, description: Issue certificates of the private CA. A step of site., check: true}
   docker: {label: steps, description: Prepare the container engine. A step of site., check: true}
