@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import os
 import time
 import typing as t
 
@@ -61,7 +62,9 @@ class Inputs(Variables):
 
     @property
     def inventory_directory(self) -> str:
-        return str(self.variables.get("platform_inventory_source") or self.variables.get("inventory_dir") or "")
+        """A job's platform_inventory_source may be a file, whose directory is then inventory_dir."""
+        source = str(self.variables.get("platform_inventory_source") or "")
+        return source if os.path.isdir(source) else str(self.variables.get("inventory_dir") or "")
 
     @property
     def origin(self) -> str:
