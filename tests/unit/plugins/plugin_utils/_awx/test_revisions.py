@@ -13,7 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inp
 class Run:
     """The real admission of a run, with given variables."""
 
-    admission, catalog, raw = Inputs.admission, {}, {}
+    admission, inventory_directory, catalog, raw = Inputs.admission, Inputs.inventory_directory, {}, {}
 
     def __init__(self, variables, overwrites):
         self.variables, self.flag = variables, {"deploy_overwrite": overwrites}.get
