@@ -58,7 +58,7 @@ def test_only_the_installation_with_ansible_names_its_programs():
     pages = [page for page in PAGES if page.parent.name != "playbooks"]
     naming = [page.name for page in pages if re.search(r"ansible-(playbook|galaxy|doc) ", page.read_text())]
     for_a_clone = ["README.md", "README.pt-BR.md", "whole-system.md", "whole-system.pt-BR.md", "kubernetes.md"]
-    assert sorted(naming) == sorted([*for_a_clone, "install.md"])
+    assert sorted(naming) == sorted([*for_a_clone, "awx.md", "install.md"])
 
 
 @pytest.mark.parametrize("name", ["README.md", "README.pt-BR.md"])

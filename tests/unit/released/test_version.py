@@ -52,8 +52,8 @@ def test_a_new_project_installs_no_other_release():
 
 
 def test_the_execution_environment_leaves_the_version_to_the_project():
-    collections = yaml.safe_load(text_of("execution-environment.yml"))["dependencies"]["galaxy"]["collections"]
-    assert [entry for entry in collections if "novacorrente" in entry["name"]] == []
+    definition = yaml.safe_load(text_of("execution-environment.yml"))
+    assert "galaxy" not in definition["dependencies"] and "novacorrente" not in str(definition)
 
 
 def test_the_manual_names_this_version():
