@@ -181,7 +181,8 @@ class World:
 
     def do_release(self, host, _dry, state, tier, release="", generation=0, **_more):
         if state == "active":
-            promise(release == "r2" or (host, f"r/{tier}:{release}") in self.images, f"{host} lacks the image of {tier}")
+            has_image = release == "r2" or (host, f"r/{tier}:{release}") in self.images
+            promise(has_image, f"{host} lacks the image of {tier}")
             self.current[tier, host] = release, generation
             self.running.add((tier, host))
             self.followed.append(tier)

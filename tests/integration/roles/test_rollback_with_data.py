@@ -28,7 +28,7 @@ esac
 """
 LABELS = "novacorrente.tier=job,novacorrente.release=RELEASE,com.docker.compose.project=job"
 CONTAINER = {"Names": "job", "State": "running", "Status": "Up", "Labels": f"{LABELS},com.docker.compose.service=proxy"}
-INSPECTED = {"Id": "job", "Name": "/job", "Image": "job", "RestartCount": 0, "Config": {"Image": "job"}, "HostConfig": {}}
+INSPECTED = {"Id": "job", "Name": "/job", "Image": "job", "Config": {}}
 INSPECTED["State"] = {"Status": "running", "StartedAt": "2026-01-01T00:00:00Z", "ExitCode": 0, "OOMKilled": False}
 UNDO = json.dumps({"undo": {**POINT, "name": "r3"}, "days": 14})
 
@@ -63,7 +63,7 @@ def play(home, confirm="test"):
     [
         pytest.param("", "", "-e restore_confirm=test", (False, False), marks=pytest.mark.rare),
         ("test", '{"unchanged": "FULL: no room"}', "keep their releases and data", (True, False)),
-        pytest.param("test", "FAILED: partly restored", "--with-data --point r2`", (True, True), marks=pytest.mark.rare),
+        pytest.param("test", "FAILED: partly restored", "--point r2`", (True, True), marks=pytest.mark.rare),
     ],
     ids=["not confirmed", "nothing replaced", "half replaced"],
 )

@@ -15,7 +15,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._desired.mod
 from corrente import conditions
 
 TIERS = {name: types.SimpleNamespace(name=name, hosts=["a", "b"]) for name in ("web", "blog")}
-RESTORE = Operation("restore", ["restore", "redis", "--only", "a *"], "r", "r", 0, ["redis"], [], ["web"], [], [], "replacing")
+WORDS = ["restore", "redis", "--only", "a *"]
+RESTORE = Operation("restore", WORDS, "r", "r", 0, ["redis"], [], ["web"], [], [], "replacing")
 BEHIND = ["web on b has missed a rollout, and still runs.", "To fix that, run `corrente -e prod deploy`."]
 UNFINISHED = [
     "The restore of redis has not ended, and the data may be half replaced. It holds web.",

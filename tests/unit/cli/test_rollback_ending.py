@@ -62,7 +62,7 @@ def test_what_the_inventory_has_changed_still_has_to_be_undone(tmp_path, monkeyp
 
 
 @pytest.mark.parametrize("with_data", [False, True])
-@pytest.mark.parametrize("after", ["web:1", "web:2", None], ids=["a member has not started", "refused", "no member answers"])
+@pytest.mark.parametrize("after", ["web:1", "web:2", None], ids=["a member is stopped", "refused", "no member answers"])
 def test_a_rollback_that_fails_writes_back_what_it_has_brought_back(monkeypatch, with_data, after):
     releases = [{"image": image, "env": {}} if image else Failure("No host answers.") for image in ("web:2", after)]
     choice = {"done": False, "releases": {"web": {}}, "point": {"name": "r2"}}

@@ -259,21 +259,21 @@ def test_a_copy_of_what_is_replaced_may_reach_to_the_moment_that_was_named(place
         pytest.param(None, "r1 r2", 102, None, id="another restore"),
     ],
 )
-def test_a_repeated_restore_has_the_undo_of_its_first_attempt(placed, tmp_path, monkeypatch, first_end, attempts, undo, found):
+def test_a_repeated_restore_has_the_first_undo(placed, tmp_path, monkeypatch, first_end, attempts, undo, found):
     replacement, settings = part("backup.replacement"), settings_in(tmp_path)
-    copies, asked, find = itertools.count(101), [], part("backup.restore").find
+    copies, find = itertools.count(101), mock.Mock(wraps=part("backup.restore").find)
 
     def back_up(_settings, tier):
         write_files(tmp_path, {str(settings.set_of(tier).with_suffix(".json")): {"end": next(copies)}})
         return {"kept": 1}
 
     monkeypatch.setattr(replacement, "back_up", back_up)
-    monkeypatch.setattr(part("backup.restore"), "find", lambda *given, **more: asked.append(given[2]) or find(*given, **more))
+    monkeypatch.setattr(part("backup.restore"), "find", find)
     part("backup.jobs").SYSTEMS["redis"].bring = mock.Mock(side_effect=[first_end, None])
     for name in attempts.split():
         with contextlib.suppress(KeyboardInterrupt, Failure):
             report = replacement.into_place(settings, ["redis"], None, {"redis": {}}, "", True, name=name)
-    assert (report["redis"]["undo_to"], asked) == (undo, [None, found])
+    assert (report["redis"]["undo_to"], [call.args[2] for call in find.call_args_list]) == (undo, [None, found])
 
 
 @pytest.mark.parametrize(
@@ -286,7 +286,7 @@ def test_a_repeated_restore_has_the_undo_of_its_first_attempt(placed, tmp_path, 
         pytest.param(["r2"], {}, False, "r3", "r3", id="a new rollback by an earlier controller"),
     ],
 )
-def test_the_name_of_the_point_with_the_writes_that_were_set_aside(engine, tmp_path, monkeypatch, known, aside, resumes, added, undo):
+def test_the_name_of_the_aside_point(engine, tmp_path, monkeypatch, known, aside, resumes, added, undo):
     module, point = part("backup.point_return"), {"name": "r1", "apps": ["shop"], "data": {}}
     kept = [*({**point, "name": name, "undo": name, "returned_to": "r1"} for name in known), point]
     monkeypatch.setattr(module, "prepare", lambda *given: ({**given[2], "returned_to": "r1"}, {}, {}))

@@ -10,7 +10,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.ado
 
 
 def member(sets, current="", runs=True):
-    """Each of the ``sets`` is SET:RELEASE. `<SET` follows if it has caught up from there, and `!` if it is withdrawn."""
+    """Each of the ``sets`` is SET:RELEASE. `<SET` follows if it has caught up, and `!` if it is withdrawn."""
     kept, proven = [], []
     for word in sets.split():
         pair, _sign, before = word.rstrip("!").partition("<")
@@ -31,7 +31,7 @@ PLATFORMS = {
     "a set was recorded on a only": (BOTH, member("1:x", "y"), "2ab 1ab", "2", ""),
     "a withdrawn set": (member("2:y! 1:x"), member("2:y! 1:x"), "2ab! 1ab", "1", ""),
     "b is stopped and has missed a rollout": (BOTH, member("1:x", runs=False), "2a 1ab", "2", "deploy"),
-    "b is stopped and has missed a rollback": (member("2:y! 1:x"), member("2:y 1:x", runs=False), "2ab! 1ab", "1", "deploy"),
+    "b has missed a rollback": (member("2:y! 1:x"), member("2:y 1:x", runs=False), "2ab! 1ab", "1", "deploy"),
     "an interrupted rollback": (member("2:y 1:x", "x"), BOTH, "2ab 1ab", "2", "rollback web"),
     "a rollback was recorded on a only": (member("2:y! 1:x"), member("2:y 1:x", "x"), "2ab! 1ab", "1", ""),
     "an interrupted deployment": (member("2:y 1:x", "z"), BOTH, "2ab 1ab", "2", "deploy"),

@@ -50,7 +50,9 @@ def test_no_rollback_leads_to_the_mixture_that_a_limited_run_has_left():
 
 
 def checkout(origin, overwrites=False):
-    flag = lambda _self, name, default=False: overwrites and name == "deploy_overwrite"  # noqa: E731
+    def flag(_self, name):
+        return overwrites and name == "deploy_overwrite"
+
     return type("Checkout", (Platform,), {"origin": origin, "flag": flag})
 
 

@@ -105,7 +105,8 @@ def test_check_mode_changes_nothing(run):
     world = World(off="b")
     made = Attempt(world, *RUNS[run], in_check_mode=True)
     assert made.run.succeeded() == (run != "rollback")
-    assert world.serves() and not world.has_stopped and world.desired == World().desired and set(world.data.values()) == {LIVE}
+    assert world.serves() and not world.has_stopped
+    assert world.desired == World().desired and set(world.data.values()) == {LIVE}
 
 
 @pytest.mark.parametrize(
