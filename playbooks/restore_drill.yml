@@ -70,6 +70,10 @@
       loop: [latest.md, index.html]
       when: drill_answer | length > 0
 
+    - name: Add the report of a failed drill to the job's artifacts
+      ansible.builtin.import_tasks: internal/tasks/job_report.yml
+      when: drill_done.rc != 0
+
     - name: Say how it went
       ansible.builtin.assert:
         # systemd takes what it was told to end for a success.
