@@ -435,6 +435,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.journa
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
 )
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.stored import Fence
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
@@ -524,7 +525,7 @@ def main() -> t.NoReturn:
     if not module.check_mode and module.params["state"] != "reported":
         disks.use_reserves(module.params["root"])
         Journal(module.params["root"]).claim()
-    member = Release(module)
+    member = Release(module, Fence(module.params["root"], module.params["tier"]))
     states = {
         "staged": member.stage,
         "active": member.activate,

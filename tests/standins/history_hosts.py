@@ -13,7 +13,7 @@ import types
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation, stored
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import model, starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 from ansible_collections.novacorrente.platform.plugins.modules import desired_state, rollout_lock
@@ -73,7 +73,7 @@ class Host:
     def release(self, state, **given):
         self.enter()
         params = {**RELEASE, "root": self.root, "owner": self.world.owner, **given}
-        member = Release(types.SimpleNamespace(params=params, check_mode=False))
+        member = Release(types.SimpleNamespace(params=params, check_mode=False), stored.Fence(self.root, given["tier"]))
         try:
             return getattr(member, STATES[state])()
         except TreeError as error:

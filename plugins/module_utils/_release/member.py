@@ -27,7 +27,6 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
     tree_differences,
     write_tree,
 )
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired.stored import Fence
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe_tree, only_scales, volumes_left
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.configuration import LoadedConfiguration, release_name
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.data_directories import DataDirectories
@@ -57,11 +56,21 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Record, Releases
 
 
+class Fence(t.Protocol):
+    """Knows which releases the record of what should run does not allow (_desired/stored.py)."""
+
+    def cause(self, release: str | None = None) -> str: ...
+
+    def lift(self, release: str, generation: float | None) -> None: ...
+
+    def resume(self, release: str) -> None: ...
+
+
 class Release:
     """The way of one member from a release to another. Each state has a method, which returns the result of the module."""
 
-    def __init__(self, module: AnsibleModule) -> None:
-        self.module = module
+    def __init__(self, module: AnsibleModule, fence: Fence) -> None:
+        self.module, self.fence = module, fence
         self.params: dict[str, t.Any] = module.params
         self.tier: str = self.params["tier"]
         self.releases = Releases(self.params["root"], self.tier)
@@ -71,7 +80,6 @@ class Release:
         self.data = DataDirectories(self.releases.base)
         self.engine = Engine(self.releases, module.check_mode)
         self.journal = Journal(self.params["root"])
-        self.fence = Fence(self.params["root"], self.tier)
 
     # States
 

@@ -52,7 +52,7 @@ def module(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Module:
 
 
 def reload(module: Module, **step: t.Any) -> None:
-    Release(t.cast(t.Any, module)).reload([{"service": "server", **step}])
+    Release(t.cast(t.Any, module), None).reload([{"service": "server", **step}])
 
 
 def test_a_command_of_the_host_runs_in_the_current_release(module: Module, tmp_path: pathlib.Path):
@@ -97,7 +97,7 @@ def test_data_do_not_begin_anew_below_a_disk_that_is_not_mounted(module: Module,
     directories = [{"path": str(path), "mode": "0750", "owner": None} for path in (disk, disk / "below", plain)]
 
     def make() -> bool:
-        return Release(t.cast(t.Any, module)).data.make(directories, me, check_mode=False)
+        return Release(t.cast(t.Any, module), None).data.make(directories, me, check_mode=False)
 
     assert (make(), make()) == (True, False)
     # After a reboot the disk is missing, and its mount point is a directory like any other.
@@ -122,7 +122,7 @@ def test_a_disk_that_was_mounted_anew_is_not_seen_by_what_ran_before(module: Mod
     containers = [Container(f"demo-{name}-1", name, "running", "r1") for name in ("server", "stopped")]
 
     def blind() -> list[str]:
-        member = Release(t.cast(t.Any, module))
+        member = Release(t.cast(t.Any, module), None)
         return [each.blind_to for each in member.engine.sighted(containers, member.data.disks())]
 
     assert blind() == ["/disk2/data", ""]
@@ -139,4 +139,4 @@ def test_devices_are_those_of_the_file_systems():
 def test_an_image_from_docker_hub_is_found_on_the_host(module: Module):
     module.answers["inspect"] = '[["redis@sha256:ab"], ["MONGO_VERSION=8.0.4"]]\n[null, null]\n'
     image = "docker.io/library/redis@sha256:ab"
-    assert Release(t.cast(t.Any, module)).engine.images_there([image, "192.0.2.20:5000/redis@sha256:ab"]) == {image: ["MONGO_VERSION=8.0.4"]}
+    assert Release(t.cast(t.Any, module), None).engine.images_there([image, "192.0.2.20:5000/redis@sha256:ab"]) == {image: ["MONGO_VERSION=8.0.4"]}

@@ -139,7 +139,7 @@ class Host:
 
     def call(self, state: str, **params: t.Any) -> dict[str, t.Any]:
         self.params = {**DEFAULTS, "slots": self.params["slots"], "root": str(self.root), **params}
-        member = Release(t.cast(t.Any, self))
+        member = Release(t.cast(t.Any, self), stored.Fence(self.params["root"], self.params["tier"]))
         return t.cast(dict[str, t.Any], getattr(member, state)())
 
     def stage(self, content: str, **params: t.Any) -> dict[str, t.Any]:
@@ -480,7 +480,7 @@ def test_only_an_application_takes_over_from_another_user_and_only_without_data(
     if has_data:
         (host.root / "api/data").mkdir()
     host.params = {**host.params, "owner": "10100", "from_image": from_image}
-    member = Release(host)
+    member = Release(host, stored.Fence(str(host.root), "api"))
     try:
         member.check_owner(member.seen([]))
     except TreeError as error:
