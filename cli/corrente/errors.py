@@ -34,3 +34,15 @@ class Stale(Failure):
 
     def __init__(self, refusal: str) -> None:
         super().__init__(refusal, "", 2)
+
+
+class Unreadable(Failure):
+    """A file of variables has a syntax error, or cannot be decrypted."""
+
+
+def cause_of(error: BaseException) -> BaseException:
+    """The Unreadable behind an error, or else the error. Ansible wraps whatever its loader raises."""
+    earlier: BaseException | None = error
+    while isinstance(earlier, Exception) and not isinstance(earlier, Unreadable):
+        earlier = earlier.__context__
+    return earlier if isinstance(earlier, Unreadable) else error

@@ -28,7 +28,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
-from corrente.errors import Failure
+from corrente.errors import Failure, Unreadable
 from corrente.project import Project
 from corrente.user_text import within_limits
 
@@ -48,9 +48,10 @@ class Loader(DataLoader):
             if not self.needs_secrets:
                 return {}
             advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
-            raise Failure(f"The password of {file_name} is missing or wrong.", advice) from None
+            raise Unreadable(f"The password of {file_name} is missing or wrong.", advice) from None
         except AnsibleParserError as error:
-            raise Failure(syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}", "Correct it.") from None
+            cause = syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}"
+            raise Unreadable(cause, "Correct it.") from None
 
 
 @functools.cache

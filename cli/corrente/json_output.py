@@ -6,7 +6,6 @@ from __future__ import annotations
 import contextlib
 import functools
 import os
-import signal
 import sys
 import tempfile
 import typing as t
@@ -15,7 +14,7 @@ import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result
 from corrente import text
-from corrente.errors import SIGNALLED, Failure
+from corrente.json_failure import ending_of
 
 Verb = t.Callable[..., None]
 STDOUT, STDERR = 1, 2
@@ -33,17 +32,6 @@ def output_to_stderr() -> t.Iterator[None]:
         sys.stdout.flush()
         os.dup2(kept, STDOUT)
         os.close(kept)
-
-
-def ending_of(error: BaseException) -> tuple[int, str]:
-    """The exit status that the error leads to, and its text."""
-    if isinstance(error, click.ClickException):
-        return error.status if isinstance(error, Failure) else error.exit_code, error.message
-    if isinstance(error, (click.Abort, KeyboardInterrupt)):
-        return SIGNALLED + signal.SIGINT, "Interrupted."
-    if isinstance(error, SystemExit) and isinstance(error.code, int):
-        return error.code, "Interrupted."
-    return 1, text.inert(str(error), secrets=())
 
 
 @contextlib.contextmanager

@@ -4,8 +4,10 @@
 from __future__ import annotations
 
 import atexit
+import configparser
 import gc
 import importlib
+import itertools
 import os
 import signal
 import sys
@@ -13,8 +15,8 @@ import typing as t
 
 import click
 
-from corrente import installation
-from corrente.errors import SIGNALLED, Failure
+from corrente import installation, json_failure
+from corrente.errors import SIGNALLED, Failure, cause_of
 from corrente.project import common_options, find_root
 from corrente.text import inert
 
@@ -78,7 +80,9 @@ class Verbs(click.Group):
         if not verb.quick:
             installation.load_ansible()
         module = importlib.import_module(f"corrente.commands.{verb.module}")
-        return t.cast(click.Command, getattr(module, f"{cmd_name.replace('-', '_')}_command"))
+        command: click.Command = getattr(module, f"{cmd_name.replace('-', '_')}_command")
+        json_failure.cover(command)
+        return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         with formatter.section("Commands"):
@@ -104,19 +108,35 @@ def end_by_signal(number: int, _frame: object) -> t.NoReturn:
     raise SystemExit(SIGNALLED + number)
 
 
+def prepare() -> None:
+    """It runs before the options are read."""
+    try:
+        try:
+            installation.prepare(find_root())
+        except configparser.ParsingError as error:
+            line = getattr(error, "lineno", None) or error.errors[0][0]
+            cause = f"Line {line} of {error.source} is neither [section] nor `name = value` below one."
+            raise Failure(cause, "Correct it.") from None
+    except Failure as failure:
+        if "--json" in itertools.takewhile("--".__ne__, sys.argv):
+            json_failure.show(failure)
+        raise
+
+
 def main() -> t.NoReturn:
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) != signal.SIG_IGN:
             signal.signal(number, end_by_signal)
     try:
-        installation.prepare(find_root())
+        prepare()
         sys.exit(corrente.main(prog_name="corrente", standalone_mode=False))
-    except click.ClickException as error:
-        error.show()
-        sys.exit(error.status if isinstance(error, Failure) else error.exit_code)
     except (click.Abort, KeyboardInterrupt):
         sys.exit(SIGNALLED + signal.SIGINT)
-    except Exception as error:
+    except Exception as raised:
+        error = cause_of(raised)
+        if isinstance(error, click.ClickException):
+            error.show()
+            sys.exit(error.status if isinstance(error, Failure) else error.exit_code)
         if os.environ.get("CORRENTE_TRACEBACK"):
             raise
         advice = "Run `corrente doctor`. With CORRENTE_TRACEBACK=1 this error shows its traceback."

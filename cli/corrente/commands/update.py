@@ -12,15 +12,17 @@ import click
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.offers import table
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.offers import Offer, table
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.search import Search, search
 from corrente import playbooks
 from corrente.direct.children import Children
 from corrente.errors import Failure
 from corrente.inventory import Inventory
+from corrente.json_output import json_option
 from corrente.project import Project, pass_project
 from corrente.text import printable
 
@@ -55,10 +57,24 @@ def try_next(project: Project, names: tuple[str, ...], retry: bool, check: bool)
         return pathlib.Path(file.name).read_text(encoding="utf-8").strip(), status
 
 
+def for_scripts(offer: Offer) -> dict[str, t.Any]:
+    entry = offer.entry
+    return {
+        "names": list(entry.names),
+        "image": entry.used,
+        "policy": entry.policy,
+        "update": offer.chosen or None,
+        "outside_policy": list(offer.beyond.values()),
+        "remarks": list(filter(None, [entry.obstacle, *offer.remarks, offer.doubt])),
+        "error": offer.error or None,
+    }
+
+
 @click.command()
 @click.argument("names", metavar="[NAME]...", nargs=-1)
 @click.option("--check", is_flag=True, help="Only list the newer images.")
 @click.option("--retry", is_flag=True, help="Try the newest image of NAME even if it is new, failed or rolled back.")
+@json_option("images", "tried")
 @pass_project
 def update_command(project: Project, names: tuple[str, ...], check: bool, retry: bool) -> None:
     """Find newer images within their policies. Scan each, test it on a copy, roll it out, and write it to the project.
@@ -76,6 +92,7 @@ def update_command(project: Project, names: tuple[str, ...], check: bool, retry:
     statuses: dict[str, int] = {}
     while True:
         found = searched(project, names, retry and not statuses)
+        run_result.note(images=list(map(for_scripts, found.found)) if found else None)
         if found:
             is_new = found.due.key(found.due.chosen) not in statuses if found.due else bool(found.unannounced)
             if check or not is_new:
@@ -83,6 +100,7 @@ def update_command(project: Project, names: tuple[str, ...], check: bool, retry:
                 break
         tried, status = try_next(project, names, retry and not statuses, check)
         is_last, statuses[tried] = not tried or tried in statuses, status
+        run_result.note(tried=[{"image": image, "ok": not ended} for image, ended in statuses.items() if image])
         if is_last:
             break
     if any(tried and not status for tried, status in statuses.items()):

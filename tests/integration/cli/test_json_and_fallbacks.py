@@ -109,3 +109,27 @@ def test_a_run_of_one_tier_leaves_the_others_alone_and_unrecorded(machine, verb,
     done = run(machine, verb, "shop", program=(sys.executable, "-c", SET_UP), PYTHONPATH=str(REPOSITORY / "cli"))
     assert done.returncode == 0, done.stderr
     assert json.loads(done.stdout) == {**given, "tiers": ["shop"], "records": {}}
+
+
+@pytest.mark.parametrize("verb", ["status", "releases", "backups", "update --check", "logs a", "blocked", "preview list"])
+def test_each_verb_has_a_document_outside_a_project(machine, tmp_path, verb):
+    done = run(machine, *verb.split(), "--json", cwd=tmp_path)
+    found = json.loads(done.stdout)
+    assert (found["ok"], found["status"]) == (False, done.returncode) and "is in no project" in found["error"]
+
+
+TAB = "platform_apps:\n  web:\n    image: team/web:1.0.0\n    hosts: app\n\tport: 8000\n"
+
+
+@pytest.mark.parametrize(
+    ("verb", "file", "text", "cause"),
+    [
+        ("plan", "inventories/prod/group_vars/all/apps.yml", TAB, "apps.yml is not valid YAML. Line 5 is indented"),
+        ("update", "inventories/prod/host_vars/node1.yml", TAB, "node1.yml is not valid YAML. Line 5 is indented"),
+        ("status", "ansible.cfg", "[defaults]\nforks\n", "Line 2 of"),
+    ],
+)
+def test_a_syntax_error_is_named_by_line_and_cause(machine, verb, file, text, cause):
+    write_files(machine.project, {file: text})
+    done = run(machine, verb, "--json", ANSIBLE_COLLECTIONS_PATH="")
+    assert cause in json.loads(done.stdout)["error"] and cause in done.stderr and "unexpected" not in done.stderr
