@@ -75,6 +75,8 @@ def network(value: t.Any) -> str:
         raise Problem("", value, "is not a network", accepted) from None
     if isinstance(given, ipaddress.IPv6Interface) and given.ip.ipv4_mapped:
         raise Problem("", value, "is IPv4 in the form of IPv6", f"the form {given.ip.ipv4_mapped}")
+    if given.ip.is_unspecified and given.network.prefixlen == given.max_prefixlen:
+        raise Problem("", value, "is no visitor's address", "a route without allow for everybody")
     if given.ip != given.network.network_address:
         raise Problem("", value, "is not the start of its network", f"{given.ip} or {given.network}")
     return str(given.network)

@@ -42,6 +42,8 @@ def test_networks_get_one_spelling_and_order(given, networks):
     [
         ({"allow": []}, ".allow", "is empty"),
         ({"allow": None}, ".allow", "is empty"),
+        ({"path": "/hooks", "allow": ["0.0.0.0"]}, ".allow[0]", "a route without allow for everybody"),
+        ({"allow": ["::"]}, ".allow[0]", "is no visitor's address"),
         ({"allow": ""}, ".allow[0]", "is not a network"),
         ({"allow": [*OFFICE, "office.example.org"]}, ".allow[1]", "such as 192.0.2.7"),
         ({"allow": [7]}, ".allow[0]", "is not a network"),
