@@ -12,6 +12,7 @@ import os
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import WARNING
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import records, relatives, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import (
     WITH_SECRETS,
@@ -31,7 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.proble
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql import extensions
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import image_checks, images, images_fetch
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.postgresql_image import Extender
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import SourceBuild
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
@@ -157,4 +158,10 @@ def lock_images(
         asked, additions = extensions_of(inventory, members[0])
         extenders["postgresql"] = Extender(asked, additions, args["inventory"], destination, show, access)
     given = (sources, destination, access, update, in_use, dry, builds, only, show, extenders, again)
-    return images_fetch.lock(args["inventory"], os.getcwd(), *given, args.get("stores", True))
+    result = images_fetch.lock(args["inventory"], os.getcwd(), *given, args.get("stores", True))
+    for app in () if dry else inventory.applications():
+        if (name := image_name(app)) in builds and name in result.get("resolved", ()):
+            new, old = result["images"][name], (in_use or {}).get(name, "")
+            for warning in image_checks.warnings_on(inventory, args["inventory"], app, builds[name], new, old):
+                show(f"Checking {name}", WARNING + warning)
+    return result
