@@ -33,6 +33,11 @@ applications:
   paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
           "plugins/*/_edge", "plugins/*/_host", "plugins/*/_updates", programs/copies, cli/corrente/compose,
           cli/corrente/commands/update.py, docs/guides/previews.md, docs/guides/update-images.md]
+imported:
+  run: pytest -m "not rare" tests/e2e/one_host/test_imported_projects.py
+  lane: one-host
+  minutes: 5
+  paths: [cli/corrente/compose, "plugins/*/_project", tests/e2e/apps/compose]
 incidents:
   run: >-
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
@@ -225,6 +230,11 @@ upgrade-projects:
   run: pytest tests/e2e/upgrade/test_released_project.py
   lane: one-host
   minutes: 13
+  rare: true
+imported-rare:
+  run: pytest -m rare tests/e2e/one_host/test_imported_projects.py
+  lane: one-host
+  minutes: 10
   rare: true
 growth-rare:
   run: pytest tests/e2e/one_host/test_growth.py tests/e2e/one_host/test_growth_with_an_address.py

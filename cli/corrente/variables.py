@@ -18,7 +18,7 @@ SETTING_NAME = re.compile(
     r"_(FILE|PATH|DIR|ENABLED|SECONDS|MINUTES|HOURS|DAYS|TTL|LENGTH|ALGORITHM|PORT|PROVIDER|METHOD|TYPE|MODE)$", re.I
 )
 # With a number or a duration as their value, these are settings of a secret.
-AMOUNT_NAME = re.compile(r"EXPIR|LIFETIME|TIMEOUT|VALIDITY|(^|_)(MAX|MIN|LIMIT|ROUNDS|SIZE)(_|$)", re.I)
+AMOUNT_NAME = re.compile(r"EXPIR|LIFETIME|TIMEOUT|VALIDITY|(^|_)(MAX|MIN|LIMIT|ROUNDS|SIZE|TOKENS)(_|$)", re.I)
 AMOUNT = re.compile(r"\d{1,10} ?[a-z]{0,7}")
 ADDRESS_NAME = re.compile(r"_(UR[LI]|HOST|DOMAIN|ORIGINS?|ENDPOINT|ISSUER)$", re.I)
 ADDRESS = re.compile(r"(https?://)?[\w.-]+(:\d+)?(?P<path>/[\w./-]*)?")

@@ -25,7 +25,7 @@ def add_argument(name: str, value: str, service: Service, stack: Stack, declared
         service.entry["build"] = {"context": service.entry["build"]}
     written = service.entry["env"][name]
     service.entry["build"].setdefault("args", {})[name] = written if isinstance(written, Template) else value
-    service.note(f"The build needs {name}, so it is in build.args too.")
+    service.remark(f"The build needs {name}, so it is in build.args too.")
     if name not in declared:
         service.note(f"Add `ARG {name}` to the Dockerfile, before the step that builds. Otherwise browsers lack it.")
 

@@ -3,12 +3,16 @@
 
 from __future__ import annotations
 
+import contextlib
+import json
 import os
 import pathlib
 import re
 import typing as t
 
-from corrente.compose.model import Service
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import project_files
+from corrente.compose.model import Service, listed
 
 SETTINGS = re.compile(r"(?!.*compose|.*lock\b)([^.]+|.*\.(conf|cfg|ini|toml|ya?ml|properties|template|json|sh))")
 CODE = {".py", ".js", ".jsx", ".ts", ".tsx", ".vue", ".rb", ".php", ".go", ".rs", ".java", ".cs", ".ex"}
@@ -27,12 +31,27 @@ def context_of(service: Service, root: pathlib.Path) -> pathlib.Path | None:
     return root / (build["context"] if isinstance(build, dict) else build) if build else None
 
 
+def build_of(service: Service) -> Build | None:
+    """Once its entry has `build`."""
+    build = service.entry.get("build")
+    return Build(**build) if isinstance(build, dict) else Build(build) if build else None
+
+
+def shown(file: pathlib.Path, root: pathlib.Path) -> str:
+    return os.path.relpath(file, root)
+
+
+def has_code(directory: pathlib.Path) -> bool:
+    return any(os.path.splitext(name)[1] in CODE for name in project_files(".", str(directory)))
+
+
 def dockerfile_of(options: t.Mapping[str, t.Any], directory: pathlib.Path) -> str:
     """With its continued lines joined. Empty if there is none."""
     file = directory / options.get("context", ".") / options.get("dockerfile", "Dockerfile")
     if not options or not file.is_file():
         return ""
-    return re.sub(r"\\[ \t]*\n", " ", file.read_text("utf-8-sig", "replace"))
+    text = re.sub(r"(?m)^[ \t]*#.*\n", "", file.read_text("utf-8-sig", "replace"))
+    return re.sub(r"\\\s*\n", " ", text)
 
 
 def declared_variables(dockerfile: str) -> list[tuple[str, str, str]]:
@@ -61,6 +80,26 @@ def instructions(service: Service) -> list[tuple[str, str]]:
 
 def arguments(service: Service, *words: str) -> list[str]:
     return [rest for word, rest in service.instructions if word in words]
+
+
+def program_of(service: Service) -> str:
+    """Its entrypoint and command, or else those of its Dockerfile."""
+    words = []
+    for key in ("entrypoint", "command"):
+        words += listed(service.rest.get(key) or service.entry.get(key))
+    return " ".join(words) or re.sub(r'[][",]', "", " ".join(arguments(service, "ENTRYPOINT", "CMD")))
+
+
+def scripts(service: Service, directory: pathlib.Path) -> list[str]:
+    """The texts of the shell scripts, and of the script of package.json, that it starts."""
+    program, found = program_of(service), []
+    names = set(re.findall(r"[\w.-]+\.sh\b", " ".join([program, *arguments(service, "ENTRYPOINT")])))
+    if names:
+        found += [re.sub(r"(?m)^\s*#.*", "", text) for file, text in sources(directory) if file.name in names]
+    if script := re.search(r"\b(?:npm|yarn|pnpm) (?:run )?([\w:-]+)", program):
+        with contextlib.suppress(OSError, ValueError, LookupError, TypeError):
+            found.append(str(json.loads((directory / "package.json").read_bytes())["scripts"][script[1]]))
+    return found
 
 
 def exposed(service: Service) -> list[int]:

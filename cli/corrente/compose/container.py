@@ -77,7 +77,7 @@ def image(service: Service, stack: Stack, target: Target) -> None:
     if not (stack.directory / context / build.get("dockerfile", "Dockerfile")).is_file():
         service.note(f"There is no {build.get('dockerfile', 'Dockerfile')} in {build['context']}.")
     if service.image:
-        service.note(f"The image is built and named by the platform, not {service.image}.")
+        service.remark(f"The image is built and named by the platform, not {service.image}.")
     service.entry.update(build=build if len(build) > 1 else build["context"], hosts=target.hosts)
 
 

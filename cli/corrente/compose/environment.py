@@ -21,6 +21,7 @@ ROLE = re.compile(
     r"|(?P<password>PASS(?:WORD|WD)?|PWD|SECRET(?:_ACCESS)?_KEY)|(?P<username>USER(?:_?NAME)?|ACCESS_KEY(?:_ID)?)"
     r"|(?P<database>DB|DATABASE|(?<=_)DBNAME|NAME)|(?P<region>REGION))"
 )
+DATABASE_NAME = re.compile(r"(?P<server>\w*?)_?(DB|DATABASE)(_?NAME)?")
 REDIS_NUMBER = re.compile(r"(?i)(REDIS|VALKEY|CELERY|CACHE|BROKER|QUEUE).*(DB|DATABASE)(_?(INDEX|NUM\w*))?$|REDIS_DB_")
 
 
@@ -100,6 +101,10 @@ def owner_of(name: str, value: str, service: Service, prefixes: dict[str, Servic
         return prefixes[prefix]
     stores_used = [other for other in service.used.values() if other.kind]
     found = [other for other in stores_used if re.fullmatch(stores.KINDS[other.kind].prefixes, prefix)]
+    if not found and (asked := DATABASE_NAME.fullmatch(name.upper())):
+        for other in stores_used:
+            if other.kind in stores.NAMES and re.fullmatch(f"({stores.KINDS[other.kind].prefixes})?", asked["server"]):
+                found.append(other)
     if not found and re.search("DB|DATA|SQL|AWS|S3|STORAGE", prefix):
         for other in stores_used:
             if any(role_of(own)[1] == role and text == value for own, text in other.environment.items()):
@@ -145,6 +150,8 @@ def environment(service: Service, stack: Stack, _target: Target) -> None:
         if name not in rewritten and other and new and stores.use(service, other, value if role == "database" else ""):
             rewritten[name] = new
             other.logins.update([value] if role == "username" and value else [])
+        elif name not in rewritten and other and new and role == "database":
+            other.hinder(f"{name} of {service.name} names a second database")
         if name in rewritten:
             service.put("secrets" if isinstance(rewritten[name], variables.Secret) else "env", name, rewritten[name])
         else:

@@ -7,14 +7,17 @@ import dataclasses
 import functools
 import os
 import pathlib
+import re
 import typing as t
 
 import click
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, load, misfits, services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import image_checks
 from corrente import yaml_tree
-from corrente.compose import stores, translation
+from corrente.compose import accounting, built_images, report, stores, translation
 from corrente.compose.model import Choices, Stack, Target
 from corrente.edits import Entries
 from corrente.errors import Failure
@@ -62,23 +65,33 @@ def target_of(inventory: Inventory, hosts: str) -> Target:
     return Target(inventory.project.root, hosts, offered, reserved, at_root, ports, exposed)
 
 
-def report(stack: Stack) -> None:
-    lines = []
-    for service in stack.services:
-        became = f"the application {service.app}" if service.app else f"the platform's {service.kind}"
-        lines.append(f"{service.name}: {became if service.app or service.kind else 'no application'}")
-        if secrets := service.entry.get("secrets"):
-            lines.append(f"  - Encrypted: {', '.join(secrets)}.")
-        lines += [f"  - {note}" for note in service.notes]
-    for line in [*lines, "", *stack.notes]:
-        click.echo(printable(line))
+def write_report(project: Project, given: Stack, stack: Stack) -> pathlib.Path:
+    """Ansible does not read a file with this end as an inventory."""
+    source = os.path.relpath(given.file, project.root)
+    file = project.directory / f"import-{'-'.join(re.findall(r'[A-Za-z0-9]+', os.path.splitext(source)[0]))[-80:]}.md"
+    text = report.for_file(stack, accounting.account(given, stack), source)
+    write_file(str(file), TreeFile(file.name, text.encode(), "0644"), None)
+    return file
+
+
+def check_images(project: Project, stack: Stack, builds: bool) -> None:
+    """After the entries are written."""
+    image_checks.store_unchecked(str(project.directory), {each.app: each.source_mounts for each in stack.apps})
+    if not builds:
+        built_images.note_unchecked(built_images.due(stack), "of --no-build")
+    elif due := built_images.due(stack):
+        names = ", ".join(service.app for service in due)
+        click.echo(f"The entries are written. Checking the images of {names}. --no-build skips that.", err=True)
+        built_images.check(due, Inventory(project))
 
 
 def placeholders_in(entries: Entries, names: t.Iterable[str]) -> list[str]:
     return [name for name in names if f"'{PLACEHOLDER}'" in (entries.written(name, "image") or "")]
 
 
-def write(project: Project, given: Stack, choices: Choices, hosts: str, replace: bool, dry_run: bool) -> None:
+def write(
+    project: Project, given: Stack, choices: Choices, hosts: str, replace: bool, dry_run: bool, builds: bool
+) -> None:
     with opened(project) as store:
         target, names = target_of(store.inventory, hosts), store.inventory.applications()
         placeholders = placeholders_in(store.entries, names)
@@ -86,7 +99,7 @@ def write(project: Project, given: Stack, choices: Choices, hosts: str, replace:
             target = dataclasses.replace(target, at_root="")
         stack = translation.translate(given, target, choices)
         if not stack.apps:
-            report(stack)
+            click.echo(report.for_terminal(stack, accounting.account(given, stack)))
             raise Failure("No service of the file becomes an application.", "Nothing was changed.")
         entries = {service.app: store.hidden(service.app, [], service.entry) for service in stack.apps}
         there = {name.replace("-", "_"): name for name in names if name not in placeholders}
@@ -106,7 +119,11 @@ def write(project: Project, given: Stack, choices: Choices, hosts: str, replace:
         if not dry_run:
             store.save()
     if dry_run:
-        click.echo("platform_apps:" + yaml_tree.block(yaml_tree.tagged(entries), "\n") + "\n")
-    report(stack)
-    done = f"Wrote {os.path.relpath(store.entries.path)}. Check it and the notes, and run {project.command('deploy')}."
-    click.echo("Nothing was changed." if dry_run else done)
+        built_images.note_unchecked(built_images.due(stack), "a dry run builds nothing")
+        click.echo(report.for_terminal(stack, accounting.account(given, stack)))
+        click.echo("platform_apps:" + yaml_tree.block(yaml_tree.tagged(entries), "\n") + "\n\nNothing was changed.")
+        return
+    check_images(project, stack, builds)
+    files = " and ".join(map(os.path.relpath, [store.entries.path, write_report(project, given, stack)]))
+    click.echo(report.for_terminal(stack))
+    click.echo(f"Wrote {files}. Check them, and run {project.command('deploy')}.")

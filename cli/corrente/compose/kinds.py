@@ -8,7 +8,8 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
-from corrente.compose import builds, container, proxies, stores
+from corrente.compose import builds, container, customised, proxies, stores
+from corrente.compose.builds import program_of
 from corrente.compose.model import Choices, Service, Stack, Target, listed, reading
 from corrente.errors import Failure
 from corrente.text import printable
@@ -38,11 +39,6 @@ def waiting_for(service: Service, stack: Stack) -> list[Service]:
     """The services that start when this one has ended."""
     ended = "service_completed_successfully"
     return [other for other in stack.services if other.depends_on.get(service.name, {}).get("condition") == ended]
-
-
-def program_of(service: Service) -> str:
-    words = [*listed(service.rest.get("entrypoint")), *listed(service.rest.get("command"))]
-    return " ".join(words) or re.sub(r'[][",]', "", " ".join(builds.arguments(service, "ENTRYPOINT", "CMD")))
 
 
 def describe(service: Service, stack: Stack) -> None:
@@ -100,7 +96,8 @@ def as_before_deploy(service: Service, stack: Stack) -> bool:
     first.depends_on = service.depends_on | first.depends_on
     for other in waiting_for(service, stack):
         other.after += [] if other is first else [first]
-    service.note(f"Its command is before_deploy of {first.app}, and runs with the variables and mounts of that.")
+    service.replaced_by = f"before_deploy of {first.app}"
+    service.remark(f"Its command is before_deploy of {first.app}, and runs with the variables and mounts of that.")
     return True
 
 
@@ -111,6 +108,7 @@ def as_buckets(service: Service, stack: Stack) -> bool:
         return False
     program = re.sub(r"\$\{?(\w+)\}?", lambda match: service.environment.get(match[1], ""), program_of(service))
     servers[0].buckets += re.findall(r"\bmb +(?:-\S+ +)*[\"']?[\w-]+/([a-z0-9][a-z0-9.-]+)", program)
+    service.replaced_by = "uses.s3.buckets"
     service.note("Left out: `uses` creates the buckets. They are private, whatever policy it has set.")
     return True
 
@@ -130,18 +128,21 @@ def check_choices(stack: Stack, choices: Choices) -> None:
 
 def decide(service: Service, stack: Stack, target: Target, choices: Choices) -> None:
     if reason := reason_to_leave_out(service, stack, choices):
-        service.note(f"Left out: {reason}.")
+        service.remark(f"Left out: {reason}.")
         return
     if runs_once(service, stack):
         service.entry["once"] = True
     elif (kind := stores.kind_of(service)) and not service.is_client:
-        obstacle = "--keep names it" if service.name in choices.keep else service.obstacle or stores.addition(service)
+        addition = customised.addition(service, stack)
+        obstacle = "--keep names it" if service.name in choices.keep else addition or service.obstacle
         if not obstacle or service.name in choices.to_platform:
             service.kind = kind
+            if addition:
+                service.note(f"The platform's {kind} replaces it, although {addition}. Use --keep if that is needed.")
             return
         more = " Name its extensions in uses.postgresql.extensions then." if kind == "postgresql" else ""
-        service.note(f"It stays a service of its own, because {obstacle}.")
-        service.note(f"For the platform's {kind} instead, import with --to-platform {service.name}.{more}")
+        service.remark(f"It stays a service of its own, because {obstacle}.")
+        service.remark(f"For the platform's {kind} instead, import with --to-platform {service.name}.{more}")
     service.app = app_name(service.name, target.reserved)
 
 

@@ -111,7 +111,7 @@ def connect_unnamed(servers: list[Service], stack: Stack) -> None:
     for server in servers:
         users = [each for each in stack.apps if each not in servers and share_network(each, server)]
         if users and has_ports(server) and not any(server.app in each.used for each in stack.apps):
-            server.note(f"No service names it, so it is in `uses` of {', '.join(each.app for each in users)}.")
+            server.remark(f"No service names it, so it is in `uses` of {', '.join(each.app for each in users)}.")
             for user in users:
                 stores.use(user, server)
 
@@ -133,11 +133,11 @@ def connect_unused(servers: list[Service], stack: Stack) -> None:
         # One that depends on the others is their caller, and a circle would change the order of their start.
         is_caller = any(each.name in service.depends_on for each in lacking)
         if service in unused and len(unused) <= MOST_UNUSED and not is_caller:
-            service.note(f"No service names it, so it is in `uses` of {names}.")
+            service.remark(f"No service names it, so it is in `uses` of {names}.")
             for user in lacking:
                 stores.use(user, service)
         else:
-            service.note(f"It cannot be reached by its name from {names}. Add it to `uses` of each that calls it.")
+            service.remark(f"It cannot be reached by its name from {names}. Add it to `uses` of each that calls it.")
 
 
 def aliases(service: Service, _stack: Stack, _target: Target) -> None:

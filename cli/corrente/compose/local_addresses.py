@@ -91,13 +91,13 @@ def allowed_hosts(name: str, value: str, service: Service, is_fixed: bool) -> st
         return value
     if not missing:
         if not visited_at(service):
-            service.note(f"{name} limits the host names that it accepts. If it gets a route, add the route's host.")
+            service.remark(f"{name} limits the host names that it accepts. If it gets a route, add the route's host.")
         return value
     if is_fixed:
         service.note(f"{name} is not changed. Add {', '.join(missing)} to it, or visitors get the status 400.")
         return value
     new = with_allowed_hosts(value, missing, service)
-    service.note(f"{name} lacked the site's name, and is now: {new}")
+    service.remark(f"{name} lacked the site's name, and is now: {new}")
     return Template(new)
 
 
@@ -120,7 +120,7 @@ def public_value(name: str, value: str, service: Service, stack: Stack, label: s
         return value
     new = value if is_fixed else with_public_hosts(name, value, service, stack)
     if new != value:
-        service.note(f"{label} named this machine, and is now: {new}")
+        service.remark(f"{label} named this machine, and is now: {new}")
     if names_machine(name, new):
         advice = f"Browsers need a public name, such as {DOMAIN}. In a container, localhost is that container."
         service.note(f"{label} still names this machine. {advice}")

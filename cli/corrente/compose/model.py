@@ -10,10 +10,28 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.characters import character_name
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import SourceMount
 from corrente import variables
 from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
 from corrente.text import printable
+
+
+class Remark(str):
+    """A note that needs no person. Only the report has it."""
+
+
+class Predicted(str):
+    """A note on an image that follows from its Dockerfile. A look at the built image replaces it."""
+
+
+@dataclasses.dataclass
+class Stage:
+    """What a Dockerfile tells of an image. ``files`` has the name in the build's context by the path in the image."""
+
+    directory: str = "/"
+    files: dict[str, str] = dataclasses.field(default_factory=dict)
+    volumes: list[str] = dataclasses.field(default_factory=list)
 
 
 class Port(t.NamedTuple):
@@ -74,6 +92,24 @@ class Service:
     entry: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     notes: list[str] = dataclasses.field(default_factory=list)
     noted: set[str] = dataclasses.field(default_factory=set)
+    # The keys that the file gives it, and its variables without a value.
+    keys: tuple[str, ...] = ()
+    unset: list[str] = dataclasses.field(default_factory=list)
+    # The file that has the value of each variable. One from the shell has none.
+    origins: dict[str, pathlib.Path | None] = dataclasses.field(default_factory=dict)
+    # The variables of the .env beside its code.
+    own_settings: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The mounts of its code, and the paths of all mounts whose files its image has to bring.
+    source_mounts: list[SourceMount] = dataclasses.field(default_factory=list)
+    from_image: set[str] = dataclasses.field(default_factory=set)
+    # The directory of the project that each of its volumes takes the place of, by the volume's path.
+    bound: dict[str, str] = dataclasses.field(default_factory=dict)
+    copied: Stage | None = None
+    # Whether its image begins in its working_dir, and whether it is part of the team's own application.
+    has_directory: bool = False
+    is_own: bool = False
+    # What does its work, if it is left out.
+    replaced_by: str = ""
 
     @property
     def product(self) -> str:
@@ -105,12 +141,15 @@ class Service:
             self.noted.add(text)
             self.notes.append(text)
 
+    def remark(self, text: str) -> None:
+        self.note(Remark(text))
+
 
 @dataclasses.dataclass
 class Stack:
     """``sections`` has the volumes, secrets and configs at the top of the file, and ``values`` the variables."""
 
-    directory: pathlib.Path
+    file: pathlib.Path
     services: list[Service]
     sections: dict[str, t.Any]
     values: dict[str, str]
@@ -128,6 +167,19 @@ class Stack:
     renamed_hosts: dict[str, str] = dataclasses.field(default_factory=dict)
     # The lines of source code that name a service or this machine, by the directory of a build and by file.
     source_lines: dict[pathlib.Path, dict[pathlib.Path, str]] = dataclasses.field(default_factory=dict)
+    # The settings that the source code fixes, by the directory of a build.
+    fixed_settings: dict[pathlib.Path, list[str]] = dataclasses.field(default_factory=dict)
+    # What each build's Dockerfile tells of its image, and whether each mounted directory has code.
+    images: dict[str, Stage] = dataclasses.field(default_factory=dict)
+    code: dict[pathlib.Path, bool] = dataclasses.field(default_factory=dict)
+    # The keys at the top of the file, the variables of its .env, and those that ${NAME} has used.
+    keys: tuple[str, ...] = ()
+    defined: tuple[str, ...] = ()
+    interpolated: frozenset[str] = frozenset()
+
+    @property
+    def directory(self) -> pathlib.Path:
+        return self.file.parent
 
     def add(self, service: Service) -> None:
         service.position = len(self.services)

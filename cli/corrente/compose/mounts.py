@@ -9,8 +9,11 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.volumes import name_for
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.image_files import is_below
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import SourceMount
 from corrente.compose import links, stores
-from corrente.compose.builds import CODE, context_of
+from corrente.compose.builds import context_of, has_code
 from corrente.compose.container import declaration, declared_text
 from corrente.compose.model import Service, Stack, Target, is_true, listed
 from corrente.errors import Failure
@@ -25,6 +28,11 @@ SETTINGS = re.compile(r"(/usr/local)?/etc/")
 ONLY_READ = re.compile(
     r"/usr/share/nginx/|/docker-entrypoint|(/usr/local)?/etc/(nginx|caddy|apache2|httpd|haproxy|traefik|prometheus"
     r"|alertmanager|grafana|loki|promtail|mysql|postgresql|redis|rabbitmq|clickhouse-server|php|ssl|supervisor)(/|$)"
+)
+# What a build installs or compiles. In development a volume keeps the mount of the code from covering it.
+DEPENDENCIES = re.compile(
+    r".*/(\.?venv|\.virtualenvs|vendor|bundle|gems|(site|dist)-packages|__pycache__|\.next|\.nuxt|\.angular|\.m2|\.gradle"
+    r"|deps|_build|target|obj|go/pkg)(/|$)"
 )
 MOST_FILES = 20
 SECRETS = "/run/secrets/"
@@ -82,7 +90,7 @@ def choose_owners(stack: Stack) -> None:
     for service in stack.apps:
         for name, options in service.entry.get("volumes", {}).items():
             if "from" not in options:
-                service.note(f"{options['path']} is the new volume {name}. Its present files are not copied into it.")
+                service.remark(f"{options['path']} is the new volume {name}. Its present files are not copied into it.")
             service.entry["volumes"][name] = options if len(options) > 1 else options["path"]
 
 
@@ -101,16 +109,25 @@ def add_volume(mount: Mount, service: Service, stack: Stack) -> None:
     service.put("volumes", name, {"path": mount.path, **options})
 
 
-def is_source_code(source: pathlib.Path, service: Service, target: Target) -> bool:
-    """A volume in its place would hide the code of each later release."""
-    if not (directory := context_of(service, target.root)):
-        return False
-    context = directory.resolve()
-    if context.is_relative_to(source):
+def is_source_code(source: pathlib.Path, service: Service, stack: Stack, target: Target) -> bool:
+    """A volume in its place would hide the code of each later release. What Git ignores is data."""
+    directory = context_of(service, target.root)
+    context = directory.resolve() if directory else None
+    if stack.directory.resolve().is_relative_to(source) or (context and context.is_relative_to(source)):
         return True
-    if not source.is_relative_to(context):
+    if not source.is_dir():
+        return bool(context and source.is_relative_to(context) and MANIFEST.fullmatch(source.name))
+    if source not in stack.code:
+        stack.code[source] = has_code(source) and not git(str(source.parent), "check-ignore", "--", source.name)
+    return stack.code[source]
+
+
+def fits_files(mount: Mount, source: pathlib.Path, service: Service, stack: Stack) -> bool:
+    """A few scripts that a finished image only reads need no build."""
+    if "build" in service.entry or stack.directory.resolve().is_relative_to(source):
         return False
-    return bool(MANIFEST.fullmatch(source.name)) or any(file.suffix in CODE for file in source.rglob("*"))
+    is_read = mount.read_only or ONLY_READ.match(mount.path)
+    return bool(is_read) and sum(file.is_file() for file in source.rglob("*")) <= MOST_FILES
 
 
 def is_written(source: pathlib.Path, stack: Stack, target: Target) -> bool:
@@ -118,7 +135,7 @@ def is_written(source: pathlib.Path, stack: Stack, target: Target) -> bool:
     for service, path in stack.writable_binds.get(source, ()):
         # A missing directory has no settings to read.
         is_only_read = ONLY_READ.match(path) and (source.exists() or not SETTINGS.match(path))
-        if not is_only_read and not is_source_code(source, service, target):
+        if not is_only_read and not is_source_code(source, service, stack, target):
             return True
     return False
 
@@ -140,6 +157,7 @@ def add_directory(mount: Mount, source: pathlib.Path, service: Service, stack: S
     if is_volume:
         add_volume(mount, service, stack)
         if not is_settings:
+            service.bound[mount.path] = os.path.relpath(source, target.root.resolve())
             return
     files = sorted(file for file in source.rglob("*") if file.is_file())
     if not 0 < len(files) <= MOST_FILES:
@@ -148,6 +166,7 @@ def add_directory(mount: Mount, source: pathlib.Path, service: Service, stack: S
         return
     for file in files:
         add_file(file, os.path.join(mount.path, file.relative_to(source)), service, stack, target)
+    service.remark(f"{mount.path} has the files that {mount.source} has now. Add later ones to `files`.")
     if is_volume:
         advice = "Remove from `files` each that the application changes, and copy it into the volume."
         service.note(f"The present files of {mount.source} are read-only `files` inside the volume. {advice}")
@@ -165,14 +184,20 @@ def add_bind(mount: Mount, service: Service, stack: Stack, target: Target) -> No
         service.note(f"{shown}: an application has no access to the host's files.")
     elif not is_own:
         add_volume(mount, service, stack)
-    elif is_source_code(source, service, target):
-        service.note(f"{shown}: the image has the code. Add a volume for any data that is written there.")
+    elif is_source_code(source, service, stack, target) and not fits_files(mount, source, service, stack):
+        service.from_image.add(os.path.normpath(mount.path))
+        service.source_mounts.append(SourceMount(os.path.relpath(source, target.root.resolve()), mount.path))
     elif source.is_file() or (source.suffix and not source.exists()):
         add_file(source, mount.path, service, stack, target)
         if not mount.read_only:
             service.note(f"What the application writes to {mount.path} needs a volume: files are read-only.")
     else:
         add_directory(mount, source, service, stack, target)
+
+
+def has_dependencies(mount: Mount, service: Service) -> bool:
+    is_installed = "build" in service.entry and mount.kind == "volume" and DEPENDENCIES.match(mount.path)
+    return bool("node_modules" in mount.path or is_installed)
 
 
 def volumes(service: Service, stack: Stack, target: Target) -> None:
@@ -182,12 +207,18 @@ def volumes(service: Service, stack: Stack, target: Target) -> None:
         if mount.kind == "tmpfs":
             if mount.path != "/tmp":
                 service.entry.setdefault("writable", []).append(mount.path)
-        elif mount.kind not in ("volume", "bind") or "node_modules" in mount.path or not mount.path.startswith("/"):
+        elif mount.kind not in ("volume", "bind") or not mount.path.startswith("/"):
             service.note(f"The mount at {mount.path} is left out, so the image's files are used.")
+        elif has_dependencies(mount, service):
+            service.from_image.add(os.path.normpath(mount.path))
+            service.remark(f"The mount at {mount.path} is left out, so each release has its image's dependencies.")
         elif mount.kind == "bind":
             add_bind(mount, service, stack, target)
         else:
             add_volume(mount, service, stack)
+    for place, source in enumerate(service.source_mounts):
+        inside = [each.path for each in mounts if is_below(each.path, [source.path]) and each.path != source.path]
+        service.source_mounts[place] = source._replace(covered=inside)
 
 
 def content_of(section: str, name: str, service: Service, stack: Stack) -> str | None:

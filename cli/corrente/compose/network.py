@@ -23,8 +23,9 @@ PHP_FPM, DEBUGPY = 9000, 5678
 # Published for the developer. They have no login, or lead to the data.
 PRIVATE = re.compile(
     r"adminer|pgadmin4|phpmyadmin|mongo-express|redis.+|mail(hog|pit|dev|catcher)|kibana|logstash|prometheus"
-    r"|couchdb|influxdb|qdrant|cockroach|oracle-(free|xe)"
+    r"|flower|couchdb|influxdb|qdrant|cockroach|oracle-(free|xe)"
 )
+TOOLS = re.compile(r"\b(flower|prisma studio|rq-dashboard|jupyter|storybook)\b")
 LONGEST_RANGE = 32
 # Signs of a health check that fails if the answer has an error's status.
 NEEDS_SUCCESS = re.compile(r"\s-[a-zA-Z]*f|--fail|\b(wget|urlopen|grep|ok|200)\b|status(Code|_code|\s*[=<>!(])")
@@ -36,6 +37,11 @@ class Check(t.NamedTuple):
     words: list[str]
     port: int = 0
     path: str = ""
+
+
+def is_tool(service: Service) -> bool:
+    """The team's own image may run one too."""
+    return bool(PRIVATE.fullmatch(service.product) or TOOLS.search(builds.program_of(service)))
 
 
 def numbers_in(text: str) -> range:
@@ -106,7 +112,7 @@ def set_health(service: Service, stack: Stack, check: Check) -> None:
     entry = service.entry
     if not links.has_ports(service):
         advice = "If it takes requests, add port, and routes or its name to `uses` of its callers."
-        service.note(f"No port is known, so it runs as a worker. {advice}")
+        service.remark(f"No port is known, so it runs as a worker. {advice}")
         if check.words:
             entry["health_command"] = words_of(check.words, "health_command", service, stack)
     # curl takes a redirect for a success, and the first page often has one.
@@ -117,7 +123,7 @@ def set_health(service: Service, stack: Stack, check: Check) -> None:
         if check.port != (entry.get("port") or entry["ports"][0]):
             entry["health_port"] = check.port
     elif check.words:
-        service.note("The health check is left out: its port must accept connections. The key health takes a path.")
+        service.remark("The health check is left out: its port must accept connections. The key health takes a path.")
 
 
 def set_routes(service: Service, labels: routes.Labelled) -> None:
@@ -126,23 +132,29 @@ def set_routes(service: Service, labels: routes.Labelled) -> None:
     if labels.middlewares and labels.routes:
         cause = f"It has no route, because its middleware {', '.join(labels.middlewares)} may be a login"
         service.note(f"{cause}. If not, add routes: {json.dumps(labels.routes)}. Otherwise add `login: true` too.")
-    elif PRIVATE.fullmatch(service.product):
+    elif is_tool(service):
         service.note("It has no route, because everyone could use it. Add one with `login: true`.")
-    elif labels.routes or is_public:
+    elif labels.routes or (is_public and service.is_own):
         service.entry["routes"] = labels.routes
+    elif is_public:
+        route = f'routes: [{{host: "{service.app.replace("_", "-")}.{routes.DOMAIN}"}}]'
+        service.note(f"It stays private, because it may not be your own application. For visitors, add `{route}`.")
+    elif not service.published:
+        service.remark("Its port was not published, so it has no route.")
     else:
         service.note("Its port was not open to everyone, so it has no route. Add routes if visitors need it.")
 
 
 def open_ports(service: Service, stack: Stack, target: Target, closed: t.Container[int]) -> None:
     """The published ports beside the routed one."""
-    is_private = recipes.recipe_of(service) or PRIVATE.fullmatch(service.product)
     for number, outer, is_public in service.published:
         if number == service.entry.get("port"):
             continue
-        if not is_public or is_private or number in closed or outer in (0, 80, 443, *target.edge_ports, *stack.opened):
+        is_taken = outer in (0, 80, 443, *target.edge_ports, *stack.opened)
+        if not is_public or not service.is_own or number in closed or is_taken:
             advice = "To publish it, add it to tcp_ports, or as the `port` of a route."
-            service.note(f"The port {number} is open only to the applications that use it. {advice}")
+            say = service.remark if recipes.recipe_of(service) else service.note
+            say(f"The port {number} is open only to the applications that use it. {advice}")
         else:
             stack.opened.add(outer)
             service.entry.setdefault("tcp_ports", {})[outer] = number
@@ -153,7 +165,7 @@ def ports(service: Service, stack: Stack, target: Target) -> None:
     entry, check, labels = service.entry, check_of(service), routes.labelled(service)
     stated = [each.number for each in [*service.published, *ports_of("expose", service)]]
     if entry.get("once"):
-        service.note("It runs once for each of its releases, before the applications that wait for it.")
+        service.remark("It runs once for each of its releases, before the applications that wait for it.")
         return
     recipe, calls = recipes.recipe_of(service), stack.calls_to(service)
     has_callers = service.is_needed or bool(calls)

@@ -13,6 +13,7 @@ from corrente.errors import Failure
 from corrente.user_text import read_text
 
 PROXIES = re.compile(r"(nginx|caddy|httpd|haproxy|openresty|envoy|frankenphp)[\w-]*")
+WEB_SERVERS = re.compile(r"(nginx|caddy|httpd)[\w-]*")
 GETS_CERTIFICATES = re.compile("nginx-proxy-manager|swag|letsencrypt|https-portal|nginx-certbot|caddy-docker-proxy")
 TLS_SETTINGS = re.compile(
     r"\blisten\s[^;\n]*\bssl\b|\b(return\s+30\d|rewrite\s+\S+)\s+['\"]?https://\$(host|server_name|http_host)"
@@ -76,7 +77,8 @@ def hand_over_routes(service: Service, stack: Stack) -> bool:
     for site, other, port in sites:
         if other:
             other.proxied.append((site, port))
-            service.note(f"Left out: the edge has the certificates, and routes {site} to {other.app}.")
+            service.replaced_by = "the edge"
+            service.remark(f"Left out: the edge has the certificates, and routes {site} to {other.app}.")
     return bool(sites)
 
 

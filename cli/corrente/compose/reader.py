@@ -24,6 +24,8 @@ SECTIONS = ("volumes", "secrets", "configs")
 MAX_SERVICES = 500
 # The variables of an env file, by its path and whether it has the format raw.
 EnvFiles = t.Callable[[pathlib.Path, bool], dict[str, str]]
+# The file that has the value of a variable in `environment`.
+Origin = t.Callable[[str], pathlib.Path | None]
 
 
 def texts(value: t.Any) -> t.Any:
@@ -103,14 +105,15 @@ def read_env_files(service: Service, directory: pathlib.Path, env_files: EnvFile
         options = item if isinstance(item, dict) else {"path": item}
         path = directory / options["path"]
         if not path.exists() and not is_true(options.get("required", "true")):
-            service.note(f"The optional file {options['path']} does not exist.")
+            service.remark(f"The optional file {options['path']} does not exist.")
         else:
             found = env_files(path, options.get("format") == "raw")
             total.add(found, service.name)
             service.environment.update(found)
+            service.origins.update(dict.fromkeys(found, path))
 
 
-def read_environment(service: Service, interpolation: Interpolation) -> None:
+def read_environment(service: Service, interpolation: Interpolation, origin_of: Origin) -> None:
     given = service.take("environment")
     if isinstance(given, list) and not all(isinstance(item, str) for item in given):
         advice = "Write `- NAME=value`, in quotes if it has a colon before a space."
@@ -124,13 +127,32 @@ def read_environment(service: Service, interpolation: Interpolation) -> None:
             # In `- NAME:value`, the value is part of the name, and may be secret.
             shown, *rest = re.split(r"[:=\s]", name)
             advice = " Write `- NAME=value` in a list, and `NAME: value` in a dictionary." if rest else ""
+            service.unset.append(shown)
             service.note(f"{shown} has no value, and is left out.{advice}")
         else:
             service.environment[name] = interpolation.values[name] if value is None else value
+            service.origins[name] = origin_of(service.environment[name])
+
+
+def origins(
+    path: pathlib.Path, env_file: pathlib.Path, defined: t.Mapping[str, str], shell: t.Mapping[str, str]
+) -> Origin:
+    """A value is written in the Compose file, unless it is or contains a secret of the shell or of .env."""
+    others = []
+    for file, values in ((None, shell), (env_file, defined)):
+        secrets = SecretValues()
+        for name, value in values.items():
+            secrets.add(value if name != "PWD" and variables.looks_secret(name, value) else "")
+        others.append((file, set(values.values()), secrets))
+
+    def origin_of(value: str) -> pathlib.Path | None:
+        return next((file for file, whole, secrets in others if value in whole or secrets.occur_in(value)), path)
+
+    return origin_of
 
 
 def service_of(name: str, keys: dict[str, t.Any]) -> Service:
-    service = Service(name, keys)
+    service = Service(name, keys, keys=tuple(keys))
     service.image = (service.take("image") or "").strip()
     service.depends_on = {other: dict(options or {}) for other, options in mapping(service.take("depends_on")).items()}
     service.host_names = {name, keys.get("container_name") or name, keys.get("hostname") or name}
@@ -151,6 +173,10 @@ def read_links(service: Service, stack: Stack) -> None:
 def secret_values_of(services: list[Service], used: set[tuple[str, str]]) -> SecretValues:
     # A password such as `postgres` is also a host, a user and a part of other settings.
     names = {name for service in services for name in (service.name, service.product)}
+    # A number that is taken for a secret would make one of each address with that port.
+    names.update(
+        re.findall(r"\d+", str([service.rest.get(key) for service in services for key in ("ports", "expose")]))
+    )
     found = SecretValues()
     for name, value in used.union(*(service.environment.items() for service in services)):
         if value not in names and name != "PWD" and variables.looks_secret(name, value):
@@ -163,10 +189,11 @@ def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str
     document, root = document_of(path)
     interpolation, lines = Interpolation(dict(shell), lines=lines_of(root, "")), service_lines(root)
     file = env_file or path.parent / ".env"
-    if env_file or file.is_file():
-        interpolation.values = interpolation.env_file(read_text(file, comments=True), file.name) | dict(shell)
+    defined = interpolation.env_file(read_text(file, comments=True), file.name) if env_file or file.is_file() else {}
+    interpolation.values, top = defined | dict(shell), tuple(document)
     sections = {key: interpolation.tree(document.pop(key, None) or {}, key) for key in (*SECTIONS, "services")}
-    stack, total = Stack(path.parent, [], sections, interpolation.values, SecretValues(), []), Total()
+    stack, total = Stack(path, [], sections, interpolation.values, SecretValues(), []), Total()
+    stack.keys, stack.defined = top, tuple(defined)
     for name, keys in sections["services"].items():
         if not isinstance(keys, dict):
             service = Service(name, {}, lines=lines.get(name, {}))
@@ -175,12 +202,15 @@ def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str
         with reading(name, "keys", lines.get(name)):
             stack.add(service_of(name, keys))
             stack.services[-1].lines = lines.get(name, {})
+            stack.services[-1].keys += ("extends",) if "extends" in sections["services"][name] else ()
+    origin_of = origins(path, file, defined, shell)
     env_files = functools.cache(functools.partial(variables_in, interpolation))
     for service in stack.services:
         with reading(service.name, "environment or links", service.lines):
             read_env_files(service, path.parent, env_files, total)
-            read_environment(service, interpolation)
+            read_environment(service, interpolation, origin_of)
             read_links(service, stack)
+    stack.interpolated = frozenset(name for name, _value in interpolation.used)
     stack.secret_values = secret_values_of(stack.services, interpolation.used)
     for place in sorted(interpolation.unset):
         stack.notes.append(f"{place} names a variable that is not set. It counts as empty, as in Compose.")
@@ -188,7 +218,7 @@ def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str
         stack.notes.append(f"{place} ends before its #. Compose takes that comment for the value: quote it to keep it.")
     if inherited := sorted({name for name, _value in interpolation.used if name in shell}):
         stack.notes.append(f"Taken from your shell: {', '.join(inherited)}.")
-    if others := [key for key in document if key not in ("version", "name") and not key.startswith("x-")]:
+    if others := [key for key in document if key not in ("version", "name", "networks") and not key.startswith("x-")]:
         stack.notes.append(f"Not translated: {', '.join(others)}.")
     for override in path.parent.glob(f"{path.stem}.override.y*ml"):
         stack.notes.append(f"{override.name} is not read. If production needs it: {MERGE_FIRST}")

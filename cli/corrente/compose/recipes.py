@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from corrente.compose import builds
 from corrente.compose.model import Service, Stack, Target
 
 
@@ -18,6 +19,8 @@ class Recipe(t.NamedTuple):
     declares: bool = False
     # A variable and a path that tell an image of another name.
     signs: tuple[str, str] = ("", "")
+    # The directory of its data, unless it ``declares`` that.
+    data: str = ""
 
 
 # examples/ has the first two, which are tested.
@@ -36,19 +39,27 @@ RECIPES = (
         ("POSTGRES_PASSWORD.*", "/var/lib/postgresql"),
     ),
     Recipe(r"([\w-]+-)?mongo(db)?(-community-server)?", (27017,), 1024, declares=True),
-    Recipe("redis(-stack(-server)?|mod)?|valkey|keydb|dragonfly", (6379,)),
+    Recipe("redis(-stack(-server)?|mod)?|valkey|keydb|dragonfly", (6379,), data="/data"),
     Recipe("neo4j", (7687, 7474), 1024, declares=True),
-    Recipe("minio", (9000,), 512),
+    Recipe("minio", (9000,), 512, data="/data"),
     Recipe("pgbouncer", (6432, 5432)),
     Recipe("memcached", (11211,)),
-    Recipe("nats", (4222,)),
-    Recipe("(cp-)?kafka|redpanda", (9092,), 2048),
-    Recipe("(cp-)?zookeeper", (2181,)),
+    Recipe("nats", (4222,), data="/data"),
+    Recipe("(cp-)?kafka", (9092,), 2048, data="/var/lib/kafka/data"),
+    Recipe("redpanda", (9092,), 2048, data="/var/lib/redpanda/data"),
+    Recipe("zookeeper", (2181,), data="/data"),
+    Recipe("cp-zookeeper", (2181,), data="/var/lib/zookeeper/data"),
     Recipe("cassandra", (9042,), 2048, declares=True),
-    Recipe("azure-sql-edge", (1433,), 2048),
+    Recipe("azure-sql-edge", (1433,), 2048, data="/var/opt/mssql"),
     Recipe("clickhouse(-server)?", (8123, 9000), 2048, declares=True),
-    Recipe("elasticsearch|opensearch", (9200,), 2048),
+    Recipe("elasticsearch", (9200,), 2048, data="/usr/share/elasticsearch/data"),
+    Recipe("opensearch", (9200,), 2048, data="/usr/share/opensearch/data"),
 )
+SCHEDULERS = re.compile(
+    r"\bcelery\b.*\s(beat|-B|--beat)\b|\b(celerybeat|crond?|supercronic|rqscheduler|clockwork|run_huey|schedule:\w+)\b"
+    r"|\b(airflow |runap|run_?)scheduler\b"
+)
+SCHEDULER_NAMES = re.compile(r"(?i)(.*[_-]|celery)?(beat|scheduler|cron)([_-].*)?")
 
 
 def has_signs(service: Service, recipe: Recipe) -> bool:
@@ -88,12 +99,24 @@ def apply(service: Service, stack: Stack, _target: Target) -> None:
     if recipe is RABBITMQ:
         limit = f"vm_memory_high_watermark.absolute = {entry['memory_mib'] * 5 // 8}MiB\n"
         service.put("files", "/etc/rabbitmq/conf.d/05-memory.conf", limit)
+    if recipe and recipe.data and "volumes" not in entry:
+        service.put("volumes", "data", recipe.data)
     is_stateful = (recipe.declares or "volumes" in entry) if recipe else keeps_own_data(service, stack)
     if entry.get("once"):
         return
     if is_stateful and entry.get("replicas", 1) == 1:
         entry["stateful"] = True
-        service.note("It is stateful: one container without failover, which stops for each new release.")
-        service.note("For backups, its host keeps a second copy of each volume that does not have `backup: false`.")
+        service.remark("It is stateful: one container without failover, which stops for each new release.")
+        service.remark("For backups, its host keeps a second copy of each volume that does not have `backup: false`.")
     elif any(isinstance(volume, str) for volume in entry.get("volumes", {}).values()):
         service.note("Two releases use a volume during a rollout. If it locks its files, add `stateful: true`.")
+
+
+def keep_single(service: Service, _stack: Stack, _target: Target) -> None:
+    """Compose ran one container of a scheduler. Two would start each task twice."""
+    entry = service.entry
+    is_scheduler = SCHEDULERS.search(builds.program_of(service)) or SCHEDULER_NAMES.fullmatch(service.name)
+    if is_scheduler and not entry.keys() & {"stateful", "once", "replicas"}:
+        entry["strategy"] = "stop_first"
+        cause = "It is a scheduler, so it has `strategy: stop_first`, and two releases never run together."
+        service.note(f"{cause} Each host of its group runs one: on several hosts, give it a group with one host.")

@@ -6,7 +6,6 @@ from __future__ import annotations
 import re
 import typing as t
 
-from corrente.compose import builds
 from corrente.compose.model import Service
 
 
@@ -30,27 +29,15 @@ KINDS = {
     "s3": Kind("minio", "minio", "MINIO", ("endpoint", "region", *LOGIN)),
 }
 S3_NAMES = {"username": "access_key", "password": "secret_key"}
-# Owners of images that have only the server, or an extension of EXTENSIONS.
-MAKERS = ("", "library", "bitnami", "bitnamilegacy", "pgvector", "ankane", "postgis", "valkey", "mongodb", "minio")
 EXTENSIONS = {"pgvector": "vector", "postgis": "postgis"}
 BUCKET_VARIABLE = re.compile(r"(?i)(?!.*(KEY|SECRET|PASS|TOKEN|REGION)).*BUCKET")
 BUCKET = re.compile(r"(?!true$|false$)[a-z0-9][a-z0-9-]+[a-z0-9]")
+NAMES = {"postgresql": r"[a-z][a-z0-9_]{0,47}", "mongodb": r"[A-Za-z0-9_-]{1,63}"}
 RESERVED_DATABASES = ("postgres", "template0", "template1", "pgbouncer", "ledger", "admin", "config", "local")
 
 
 def kind_of(service: Service) -> str:
     return next((name for name, kind in KINDS.items() if re.fullmatch(kind.images, service.product)), "")
-
-
-def addition(service: Service) -> str:
-    """What the server has that the platform's lacks."""
-    owner = service.base.partition("@")[0].rpartition("/")[0].rpartition("/")[2]
-    if owner not in MAKERS and "." not in owner:
-        return "it is a vendor's image, which may have more extensions or roles"
-    if builds.arguments(service, "RUN", "COPY", "ADD"):
-        return "its Dockerfile adds to the image"
-    mounts = str([service.rest.get("volumes"), service.rest.get("configs")])
-    return "it has initialisation scripts" if "docker-entrypoint-initdb.d" in mounts else ""
 
 
 def reference(other: Service, value: str) -> str:
@@ -60,7 +47,10 @@ def reference(other: Service, value: str) -> str:
     return f"${{{other.kind}.{S3_NAMES.get(value, value) if other.kind == 's3' else value}}}"
 
 
-def database_name(text: str) -> str:
+def database_name(text: str, kind: str) -> str:
+    """The text itself, if the platform's server accepts it."""
+    if re.fullmatch(NAMES.get(kind, NAMES["postgresql"]), text) and text.lower() not in RESERVED_DATABASES:
+        return text
     name = re.sub(r"[^a-z0-9]+", "_", text.lower())[:44]
     return name if name[:1].isalpha() and name not in RESERVED_DATABASES else f"app_{name}"
 
@@ -72,8 +62,18 @@ def use(service: Service, other: Service, database: str = "") -> bool:
         return False
     options = service.entry.setdefault("uses", {}).setdefault(name, {})
     if database and other.kind in ("postgresql", "mongodb"):
-        return bool(options.setdefault("database", database_name(database)) == database_name(database))
+        wanted = database_name(database, other.kind)
+        return bool(options.setdefault("database", wanted) == wanted)
     return True
+
+
+def check_name(store: Service, user: Service, name: str, stated: str) -> None:
+    """No variable of the ``user`` names a database, so its code may. Its account reaches only the one of ``name``."""
+    is_told = re.search(r"\$\{postgresql\.(\w*url|database)", " ".join(user.rewritten.values()))
+    is_client = f"${{{store.kind}." in " ".join(user.rewritten.values())
+    if store.kind in NAMES and is_client and name != stated and not (is_told and store.kind == "postgresql"):
+        store.hinder(f"no variable of {user.name} names its database")
+        user.note(f"It may use only the database {name}. If it asks for another, set uses.{store.kind}.database.")
 
 
 def complete(store: Service, users: t.Sequence[Service], has_twin: bool) -> None:
@@ -84,7 +84,10 @@ def complete(store: Service, users: t.Sequence[Service], has_twin: bool) -> None
     for user, options in zip(users, all_options, strict=True):
         if store.kind in ("postgresql", "mongodb", "redis"):
             database = options.get("database") or next(filter(None, names))
-            options["database"] = database_name(f"{store.name}_{database}" if has_twin else database)
+            was_asked = "database" in options
+            options["database"] = database_name(f"{store.name}_{database}" if has_twin else database, store.kind)
+            if not was_asked:
+                check_name(store, user, options["database"], next(filter(None, names[: len(stated)]), ""))
         if store.product in EXTENSIONS:
             options["extensions"] = [EXTENSIONS[store.product]]
         if store.kind == "s3":
@@ -96,7 +99,7 @@ def buckets_of(store: Service, user: Service, first: Service) -> dict[str, t.Any
     named = {value for name, value in user.environment.items() if BUCKET_VARIABLE.match(name)}
     buckets = sorted(name for name in {*named, *store.buckets} if BUCKET.fullmatch(name))
     if buckets:
-        user.note(f"It may use only the buckets in uses.s3.buckets: {', '.join(buckets)}.")
+        user.remark(f"It may use only the buckets in uses.s3.buckets: {', '.join(buckets)}.")
         return {"buckets": buckets}
     user.note("No variable names a bucket, so it may use all. To limit that, list them, and remove uses.s3.access.")
     return {"buckets": [f"{first.app.replace('_', '-')}-files"], "access": "all"}

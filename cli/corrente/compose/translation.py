@@ -11,7 +11,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from corrente.compose import (
     build_variables,
     container,
+    development,
     environment,
+    exposure,
     kinds,
     links,
     local_addresses,
@@ -20,9 +22,11 @@ from corrente.compose import (
     proxies,
     recipes,
     routes,
+    source_code,
     stores,
 )
-from corrente.compose.model import Choices, Service, Stack, Target, reading
+from corrente.compose.accounting import leaves
+from corrente.compose.model import Choices, Remark, Service, Stack, Target, reading
 
 Step = t.Callable[[Service, Stack, Target], None]
 # Each runs for all services before the next: a port may be known only from the service that calls it.
@@ -35,7 +39,8 @@ BEFORE_ROUTES: dict[str, Step] = {
     "volumes or tmpfs": mounts.volumes,
     "secrets or configs": mounts.secrets_and_configs,
     "environment or source code": links.collect_all,
-    "ports, labels or health check": network.ports,
+    "build": source_code.predict,
+    "volumes or working_dir": source_code.note_mounts,
 }
 AFTER_ROUTES: dict[str, Step] = {
     "environment": environment.environment,
@@ -44,8 +49,13 @@ AFTER_ROUTES: dict[str, Step] = {
     "settings of TLS": proxies.note_own_tls,
     "links or networks": links.connect,
     "host names": links.aliases,
+    "volumes": source_code.note_volumes,
+    "command or environment": development.note_debugging,
 }
-NOT_NEEDED = re.compile(r"(restart|container_name|networks|logging|pull_policy|cap_drop|healthcheck|x-[^.]*)(\.|$)")
+NOT_NEEDED = re.compile(
+    r"(restart|container_name|networks|logging|pull_policy|cap_drop|healthcheck|x-[^.]*|tty|stdin_open|develop"
+    r"|deploy\.restart_policy)(\.|$)"
+)
 # Where the keys of an entry come from.
 COMPOSE_KEYS = {
     "port": "ports",
@@ -64,14 +74,6 @@ DEFAULTS = (
 )
 
 
-def leaves(value: t.Any, place: str = "") -> t.Iterator[str]:
-    if isinstance(value, dict) and not place.startswith("networks"):
-        for key, item in value.items():
-            yield from leaves(item, f"{place}.{key}" if place else key)
-    else:
-        yield place
-
-
 def note_rest(service: Service) -> None:
     if service.rest.get("restart") == "no" and not service.entry.get("once"):
         service.note("The platform restarts it when it ends. If it runs once, add `once: true`.")
@@ -79,7 +81,7 @@ def note_rest(service: Service) -> None:
     if unknown := [key for key in rest if not NOT_NEEDED.match(key)]:
         service.note(f"Not translated: {', '.join(unknown)}.")
     if needless := [key for key in rest if NOT_NEEDED.match(key)]:
-        service.note(f"Left to the platform: {', '.join(needless)}.")
+        service.remark(f"Left to the platform: {', '.join(needless)}.")
 
 
 def finish_store(store: Service, stack: Stack, target: Target) -> None:
@@ -101,7 +103,7 @@ def finish_store(store: Service, stack: Stack, target: Target) -> None:
             f"The inventory lacks it. Before you deploy, add the group {group} to hosts.yml, or use a managed one."
         )
     rest = ", ".join([f"the version of {store.base}", *store.environment, *store.rest])
-    store.note(f"Its data and initialisation scripts are not copied. Not translated: {rest}.")
+    store.remark(f"Its data and initialisation scripts are not copied. Not translated: {rest}.")
 
 
 def check(service: Service) -> None:
@@ -127,6 +129,8 @@ def attempt(stack: Stack, target: Target, choices: Choices) -> None:
             network.read_published(service)
     kinds.classify(stack, target, choices)
     run(BEFORE_ROUTES, stack, target)
+    exposure.choose_own(stack)
+    run({"ports, labels or health check": network.ports}, stack, target)
     mounts.choose_owners(stack)
     routes.choose_routes(stack, target)
     run(AFTER_ROUTES, stack, target)
@@ -134,7 +138,8 @@ def attempt(stack: Stack, target: Target, choices: Choices) -> None:
     links.connect_unnamed(servers, stack)
     links.connect_unused(servers, stack)
     links.set_orders(stack)
-    run({"volumes": recipes.apply}, stack, target)
+    run({"volumes": recipes.apply, "command": recipes.keep_single}, stack, target)
+    development.note_keys(stack, target)
     for store in stack.services:
         if store.kind:
             finish_store(store, stack, target)
@@ -156,5 +161,5 @@ def translate(original: Stack, target: Target, choices: Choices) -> Stack:
         service.entry = {key: service.entry[key] for key in spec.KEYS if key in service.entry}
         note_rest(service)
         check(service)
-    stack.notes += DEFAULTS
+    stack.notes += map(Remark, DEFAULTS)
     return stack

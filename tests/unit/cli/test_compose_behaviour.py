@@ -130,7 +130,7 @@ CASES = {
             "migrate: {image: x, command: [up], working_dir: /db}",
         ],
         {"web.before_deploy": None, "migrate.once": True},
-        "Not translated: working_dir",
+        "Add `WORKDIR /db`",
     ),
     "a writable directory of settings": (
         ["books: {image: x, volumes: ['./settings:/etc/books']}"],

@@ -43,6 +43,31 @@ def written(folder, services):
 EXPECTED = {
     "build-argument-localhost": ({}, "The build argument PUBLIC_API still names this machine"),
     "built-database": ({"store": None, "site.env.DATABASE_URL": "${postgresql.url}"}, ""),
+    "code-mount-on-stock-image": (
+        {"backend.volumes": None, "front.volumes": None, "jobs.volumes": None},
+        "jobs: It needs an image with the code that Compose mounted at /srv/site",
+    ),
+    "code-only-in-mount": (
+        {"agenda.volumes": None},
+        "lacks the code: public, which Compose mounted at /srv/agenda. Add `COPY . /srv/agenda` to Dockerfile.",
+    ),
+    "debug-goes-public": (
+        {"site.routes": ["/"]},
+        "development: SITE_DEBUG. Change them in env.\nsite: Whoever can read compose.yaml in Git knows SITE_SECRET_KEY",
+    ),
+    "dependency-volume": ({"shop.volumes": None, "prices.volumes": None}, "/usr/local/bundle is left out"),
+    "dotenv-read-through-mount": ({}, "lacks SHIPPING_REGION. Run `corrente env import .env --app orders`"),
+    "flower-takes-root": ({"store.routes": ["/"], "monitor.routes": None}, "monitor: It has no route"),
+    "neo4j-plugins-dropped": (
+        {"graph.stateful": True, "graph.env.NEO4J_PLUGINS": '["apoc"]', "explorer.uses": {"graph": {}}},
+        "it sets NEO4J_PLUGINS, and the platform's Neo4j has no APOC",
+    ),
+    "own-redis-not-stateful": ({"queue.stateful": True, "queue.volumes": {"data": "/data"}}, ""),
+    "scheduler-runs-twice": ({"clock.strategy": "stop_first"}, "Each host of its group runs one"),
+    "token-count-taints-port": (
+        {"backend.secrets": None, "pages.build.args": {"VITE_BACKEND": "https://backend.{{ platform_domain }}"}},
+        "",
+    ),
     "database-users-merged": ({}, "several database users. Now each of site, reports owns its database"),
     "depends-on-without-port": ({"front.order": 1}, "front: It depends on engine, whose port is not known"),
     "env-name-with-digit": ({"site.env.2FA_LABEL": "shop"}, ""),
@@ -88,7 +113,7 @@ KINDS = {
         SITE + "db: {image: postgres}\ndump: {image: postgres, command: 'sh -c \"while true; do pg_dump ; done\"'}",
         {"db": None, "dump.image": "postgres", "dump.ports": None, "dump.once": None},
     ),
-    "a server with options": (SITE + "db: {image: postgres, command: postgres -c fsync=on}", {"db": None}),
+    "a server with options": (SITE + "db: {image: postgres, command: postgres -c fsync=on}", {"db.stateful": True}),
     "a server that is built with more": (SITE + "db: {build: more}", {"db.stateful": True, "site.uses": {"db": {}}}),
     "initialisation scripts": (
         SITE + "db: {image: postgres, volumes: ['./sql:/docker-entrypoint-initdb.d']}",

@@ -1,0 +1,1 @@
+MATCH (a:Person)-[:KNOWS]->(b) RETURN a.name + ' knows ' + b.name AS text

@@ -1,0 +1,1 @@
+MERGE (:Person {name: 'Ana'})-[:KNOWS]->(:Person {name: 'Rui'}) RETURN 'met' AS text
