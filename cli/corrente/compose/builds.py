@@ -14,7 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import project_files
 from corrente.compose.model import Service, listed
 
-SETTINGS = re.compile(r"(?!.*compose|.*lock\b)([^.]+|.*\.(conf|cfg|ini|toml|ya?ml|properties|template|json|sh))")
+SETTINGS = re.compile(r"(?!.*compose|.*lock\b)([^.]+|.*\.(conf|cfg|ini|toml|ya?ml|properties|template|json|sh|html))")
 CODE = {".py", ".js", ".jsx", ".ts", ".tsx", ".vue", ".rb", ".php", ".go", ".rs", ".java", ".cs", ".ex"}
 SKIPPED = re.compile(r"\..*|node_modules|vendor|venv|inventories|playbooks|tests?|docs?|dist|target")
 MOST_FILES, LARGEST = 2000, 100_000

@@ -20,11 +20,13 @@ from corrente.user_text import read_text
 SWITCHES = {
     r"(?!NO_?|DISABLE)(.*_)?(DEBUG|RELOAD|DEV(ELOPMENT)?)(_MODE|_ENABLED)?": r"1|true|yes|on|\*",
     r"(.*_)?(ENV(IRONMENT)?|MODE|STAGE|PROFILES?(_ACTIVE)?|CONFIG(URATION)?)": r"dev(elopment)?|local|debug",
+    r".*_OPT(ION)?S": r".*(jdwp|--inspect).*",
     r".*SETTINGS(_MODULE)?": r".*[._](dev\w*|local)",
 }
 SERVERS = re.compile(
     r"\b(runserver\w*|nodemon|ts-node-dev|(npm|yarn|pnpm|bun)( run)? (start:)?dev|(next|nuxt|fastapi) dev|ng serve"
     r"|artisan serve|flask run|php -S|dotnet watch|debugpy|react-scripts start)\b|--(reload|debug|watch|inspect)\b"
+    r"|tail -f /dev/null|sleep infinity"
 )
 # Lines of source code that no variable overrides, and what each is.
 LINES = {
@@ -53,7 +55,7 @@ def note_debugging(service: Service, stack: Stack, target: Target) -> None:
     context = builds.context_of(service, target.root)
     program = " ".join([builds.program_of(service), *(builds.scripts(service, context) if context else ())])
     if server := SERVERS.search(program):
-        effect = "which may show its code to visitors, or refuse the site's name"
+        effect = "which is for development, and may show its code or not answer visitors"
         service.note(f"It goes public with `{server[0]}`, {effect}. Give it a command for production.")
     if context and context not in stack.fixed_settings:
         stack.fixed_settings[context] = list(fixed_settings(context, target.root))

@@ -128,7 +128,8 @@ def check_choices(stack: Stack, choices: Choices) -> None:
 
 def decide(service: Service, stack: Stack, target: Target, choices: Choices) -> None:
     if reason := reason_to_leave_out(service, stack, choices):
-        service.remark(f"Left out: {reason}.")
+        service.reason = f"Left out: {reason}."
+        service.remark(service.reason)
         return
     if runs_once(service, stack):
         service.entry["once"] = True
@@ -141,7 +142,8 @@ def decide(service: Service, stack: Stack, target: Target, choices: Choices) -> 
                 service.note(f"The platform's {kind} replaces it, although {addition}. Use --keep if that is needed.")
             return
         more = " Name its extensions in uses.postgresql.extensions then." if kind == "postgresql" else ""
-        service.remark(f"It stays a service of its own, because {obstacle}.")
+        service.reason = f"It stays a service of its own, because {obstacle}."
+        service.remark(service.reason)
         service.remark(f"For the platform's {kind} instead, import with --to-platform {service.name}.{more}")
     service.app = app_name(service.name, target.reserved)
 

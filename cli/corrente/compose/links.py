@@ -37,7 +37,7 @@ def collect(text: str, place: str, service: Service, stack: Stack) -> None:
             not other
             or other is service
             or scheme in ("s3", "file")
-            or (host in upstreams and f"{host}:{port}" not in text)
+            or (host in upstreams and not re.search(rf"{re.escape(host)}:{port}\b", text))
         ):
             continue
         stated = service.environment.get(HOST_VARIABLE.sub("PORT", place), "")
@@ -116,6 +116,25 @@ def connect_unnamed(servers: list[Service], stack: Stack) -> None:
                 stores.use(user, server)
 
 
+def connect_siblings(stack: Stack) -> None:
+    """Services with one build have the same code, which may have a server's name as its default."""
+    families: dict[str, list[Service]] = {}
+    for service in stack.apps:
+        if "build" in service.entry:
+            families.setdefault(str(service.entry["build"]), []).append(service)
+    for family in families.values():
+        servers = {other: user for user in family for other in user.used.values() if other not in family}
+        for server, user in servers.items():
+            for service in family:
+                if (server.kind or server.app) in service.used or not share_network(service, server):
+                    continue
+                if server.kind:
+                    advice = f"If it connects too, copy uses.{server.kind} and the variables for it."
+                    service.note(f"It has the code of {user.app}, but cannot reach {server.name}. {advice}")
+                elif not server.is_own:
+                    stores.use(service, server)
+
+
 def connect_unused(servers: list[Service], stack: Stack) -> None:
     """In Compose each service reached every other, also by a name that only its image has. ``servers`` call nobody."""
     if len(stack.apps) > MAX_APPLICATIONS:
@@ -137,7 +156,9 @@ def connect_unused(servers: list[Service], stack: Stack) -> None:
             for user in lacking:
                 stores.use(user, service)
         else:
-            service.remark(f"It cannot be reached by its name from {names}. Add it to `uses` of each that calls it.")
+            # The code of a build was searched for the name.
+            say = service.remark if all("build" in each.entry for each in lacking) else service.note
+            say(f"It cannot be reached by its name from {names}. Add it to `uses` of each that calls it.")
 
 
 def aliases(service: Service, _stack: Stack, _target: Target) -> None:

@@ -108,13 +108,15 @@ class Service:
     # Whether its image begins in its working_dir, and whether it is part of the team's own application.
     has_directory: bool = False
     is_own: bool = False
-    # What does its work, if it is left out.
+    # What does its work if it is left out, and why it is left out or not replaced.
     replaced_by: str = ""
+    reason: str = ""
 
     @property
     def product(self) -> str:
         """The image's name without its registry, owner and version."""
-        return (self.base or self.image).partition("@")[0].rpartition("/")[2].partition(":")[0]
+        image = (self.base or self.image).replace("mssql/server", "mssql")
+        return image.partition("@")[0].rpartition("/")[2].partition(":")[0]
 
     def take(self, *keys: str) -> t.Any:
         parent = self.rest

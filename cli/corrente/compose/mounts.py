@@ -13,7 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git im
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.image_files import is_below
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import SourceMount
 from corrente.compose import links, stores
-from corrente.compose.builds import context_of, has_code
+from corrente.compose.builds import CODE, context_of, has_code
 from corrente.compose.container import declaration, declared_text
 from corrente.compose.model import Service, Stack, Target, is_true, listed
 from corrente.errors import Failure
@@ -34,6 +34,7 @@ DEPENDENCIES = re.compile(
     r".*/(\.?venv|\.virtualenvs|vendor|bundle|gems|(site|dist)-packages|__pycache__|\.next|\.nuxt|\.angular|\.m2|\.gradle"
     r"|deps|_build|target|obj|go/pkg)(/|$)"
 )
+SETTINGS_FILES = {".conf", ".ini", ".sh", ".sql", *CODE}
 MOST_FILES = 20
 SECRETS = "/run/secrets/"
 
@@ -104,7 +105,7 @@ def add_volume(mount: Mount, service: Service, stack: Stack) -> None:
         service.note(f"{mount.path} is left out: an application can mount the volume {name} only once.")
         return
     options: dict[str, t.Any] = {"read_only": True} if mount.read_only else {}
-    if declared := stack.sections["volumes"].get(mount.source):
+    if (declared := stack.sections["volumes"].get(mount.source)) and declared != {"driver": "local"}:
         service.note(f"Not translated, of the volume {name}: {', '.join(declared)}.")
     service.put("volumes", name, {"path": mount.path, **options})
 
@@ -190,7 +191,9 @@ def add_bind(mount: Mount, service: Service, stack: Stack, target: Target) -> No
     elif source.is_file() or (source.suffix and not source.exists()):
         add_file(source, mount.path, service, stack, target)
         if not mount.read_only:
-            service.note(f"What the application writes to {mount.path} needs a volume: files are read-only.")
+            is_settings = ONLY_READ.match(mount.path) or source.suffix in SETTINGS_FILES
+            say = service.remark if is_settings else service.note
+            say(f"What the application writes to {mount.path} needs a volume: files are read-only.")
     else:
         add_directory(mount, source, service, stack, target)
 

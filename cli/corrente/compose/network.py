@@ -147,18 +147,21 @@ def set_routes(service: Service, labels: routes.Labelled) -> None:
 
 def open_ports(service: Service, stack: Stack, target: Target, closed: t.Container[int]) -> None:
     """The published ports beside the routed one."""
+    private = []
     for number, outer, is_public in service.published:
         if number == service.entry.get("port"):
             continue
         is_taken = outer in (0, 80, 443, *target.edge_ports, *stack.opened)
         if not is_public or not service.is_own or number in closed or is_taken:
-            advice = "To publish it, add it to tcp_ports, or as the `port` of a route."
-            say = service.remark if recipes.recipe_of(service) else service.note
-            say(f"The port {number} is open only to the applications that use it. {advice}")
+            private.append(str(number))
         else:
             stack.opened.add(outer)
             service.entry.setdefault("tcp_ports", {})[outer] = number
             service.note(f"The port {number} is open to everyone as {outer}, without TLS. See tcp_ports.")
+    if private:
+        say = service.remark if recipes.recipe_of(service) else service.note
+        advice = "To publish one, add it to tcp_ports, or as the `port` of a route."
+        say(f"Only the applications that use it reach these ports: {', '.join(private)}. {advice}")
 
 
 def ports(service: Service, stack: Stack, target: Target) -> None:

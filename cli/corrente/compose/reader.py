@@ -212,14 +212,17 @@ def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str
             read_links(service, stack)
     stack.interpolated = frozenset(name for name, _value in interpolation.used)
     stack.secret_values = secret_values_of(stack.services, interpolation.used)
-    for place in sorted(interpolation.unset):
-        stack.notes.append(f"{place} names a variable that is not set. It counts as empty, as in Compose.")
+    if places := ", ".join(sorted(interpolation.unset)):
+        stack.notes.append(f"A variable that is not set counts as empty, as in Compose. There is one in {places}.")
     for place in sorted(interpolation.commented):
         stack.notes.append(f"{place} ends before its #. Compose takes that comment for the value: quote it to keep it.")
     if inherited := sorted({name for name, _value in interpolation.used if name in shell}):
         stack.notes.append(f"Taken from your shell: {', '.join(inherited)}.")
     if others := [key for key in document if key not in ("version", "name", "networks") and not key.startswith("x-")]:
         stack.notes.append(f"Not translated: {', '.join(others)}.")
+    if isinstance(networks := document.get("networks"), dict):
+        for name in (name for name, keys in networks.items() if isinstance(keys, dict) and keys.get("external")):
+            stack.notes.append(f"The network {name} is external. Its other containers can no longer be reached.")
     for override in path.parent.glob(f"{path.stem}.override.y*ml"):
         stack.notes.append(f"{override.name} is not read. If production needs it: {MERGE_FIRST}")
     return stack

@@ -50,7 +50,7 @@ RECIPES = (
     Recipe("zookeeper", (2181,), data="/data"),
     Recipe("cp-zookeeper", (2181,), data="/var/lib/zookeeper/data"),
     Recipe("cassandra", (9042,), 2048, declares=True),
-    Recipe("azure-sql-edge", (1433,), 2048, data="/var/opt/mssql"),
+    Recipe("azure-sql-edge|mssql", (1433,), 2048, data="/var/opt/mssql"),
     Recipe("clickhouse(-server)?", (8123, 9000), 2048, declares=True),
     Recipe("elasticsearch", (9200,), 2048, data="/usr/share/elasticsearch/data"),
     Recipe("opensearch", (9200,), 2048, data="/usr/share/opensearch/data"),
@@ -110,6 +110,9 @@ def apply(service: Service, stack: Stack, _target: Target) -> None:
         service.remark("For backups, its host keeps a second copy of each volume that does not have `backup: false`.")
     elif any(isinstance(volume, str) for volume in entry.get("volumes", {}).values()):
         service.note("Two releases use a volume during a rollout. If it locks its files, add `stateful: true`.")
+    elif "image" in entry and not service.is_own and any(service.app in other.used for other in stack.apps):
+        cause = "Compose ran one container of it. Now two run during a rollout, and one on each host."
+        service.note(f"{cause} If it keeps any state, add `stateful: true` and a volume.")
 
 
 def keep_single(service: Service, _stack: Stack, _target: Target) -> None:

@@ -5,8 +5,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
 from corrente.compose.accounting import CARRIED, DROPPED, REPLACED, Item
-from corrente.compose.model import Remark, Stack
+from corrente.compose.model import Remark, Service, Stack
 from corrente.text import printable
 
 WHOLE_FILE = "the file"
@@ -27,18 +28,19 @@ def tasks(stack: Stack) -> list[str]:
     return lines or ["The import has found nothing."]
 
 
-def outcomes(stack: Stack) -> list[str]:
-    lines = []
-    for service in stack.services:
-        if service.app:
-            became = f"the {'public' if service.entry.keys() & {'routes', 'tcp_ports'} else 'private'} application"
-            secrets = ", ".join(service.entry.get("secrets", ()))
-            lines.append(f"- {service.name}: {became} {service.app}{f'. Encrypted: {secrets}' if secrets else ''}")
-        elif service.kind:
-            lines.append(f"- {service.name}: the platform's {service.kind}, without its present data")
-        else:
-            lines.append(f"- {service.name}: {service.replaced_by or 'no application'}")
-    return lines
+def outcome_of(service: Service) -> str:
+    entry = service.entry
+    if service.kind:
+        return f"The platform's {service.kind}, in the platform's version and without the present data."
+    if not service.app:
+        return service.reason or f"Replaced by {service.replaced_by}."
+    memory = entry.get("memory_mib", spec.KEYS["memory_mib"].default)
+    became = f"The {'public' if entry.keys() & {'routes', 'tcp_ports'} else 'private'} application {service.app}"
+    sentences = [f"{became}, with at most {memory} MiB.", service.reason]
+    for heading, key in (("New volumes", "volumes"), ("Encrypted", "secrets")):
+        if entry.get(key):
+            sentences.append(f"{heading}: {', '.join(entry[key])}.")
+    return " ".join(filter(None, sentences))
 
 
 def listing(items: t.Iterable[Item], fate: str) -> list[str]:
@@ -52,7 +54,8 @@ def listing(items: t.Iterable[Item], fate: str) -> list[str]:
 
 def sections(stack: Stack, items: t.Sequence[Item] | None) -> dict[str, list[str]]:
     """Without ``items``, only what a person has to read."""
-    found = {"Before you deploy": tasks(stack), "Services": outcomes(stack)}
+    outcomes = [f"- {service.name}: {outcome_of(service)}" for service in stack.services]
+    found = {"Before you deploy": tasks(stack), "Services": outcomes}
     if items is not None:
         found.update({fate: listing(items, fate) for fate in (CARRIED, REPLACED, DROPPED)})
         found["Remarks"] = [f"- {remark}" for remark in notes_of(stack, remarks=True)]

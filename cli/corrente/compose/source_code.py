@@ -28,7 +28,9 @@ INSTALLERS = {
     "requirements.txt": (r"\b(pip3?|uv|poetry|pipenv|pdm|conda)\b", "pip install -r requirements.txt"),
 }
 # What applications write beside their code.
-DATA = re.compile(r"(?i)[\w./-]*(?<![^/_-])(uploads?|media(files)?|storage|instance|data)|[\w./*-]*\.(sqlite3?|db)")
+DATA = re.compile(
+    r"(?i)[\w./-]*(?<![^/_-])(uploads?|media(files)?|storage|instance|data)|(?!\w*thumbs)[\w./*-]*\.(sqlite3?|db)"
+)
 # What a build makes, and a volume often shares with a proxy.
 BUILDS_FILES = re.compile(r"collectstatic|assets:precompile|\b(npm run|yarn|pnpm)( run)? build")
 BUILT_FILES = re.compile(r"static\w*|dist|build|public|assets")
@@ -88,7 +90,7 @@ def note_env_file(source: pathlib.Path, service: Service, stack: Stack, target: 
 def note_data(mount: SourceMount, source: pathlib.Path, service: Service) -> None:
     """Git ignores such files, so a new clone has only their names."""
     names = [str(path.relative_to(source)) for pattern in ("*", "*/*") for path in sorted(source.glob(pattern))]
-    names = [name for name in names if not builds.has_code(source / name)] if len(names) < builds.MOST_FILES else []
+    names = [name for name in filter(DATA.fullmatch, names) if not builds.has_code(source / name)]
     with contextlib.suppress(Failure):
         names += [line.strip().removesuffix("/*").strip("/") for line in read_text(source / ".gitignore").split("\n")]
     found: list[str] = []

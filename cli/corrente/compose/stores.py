@@ -63,6 +63,8 @@ def use(service: Service, other: Service, database: str = "") -> bool:
     options = service.entry.setdefault("uses", {}).setdefault(name, {})
     if database and other.kind in ("postgresql", "mongodb"):
         wanted = database_name(database, other.kind)
+        if wanted != database:
+            service.remark(f"The platform does not accept the name of its database, which is now {wanted}.")
         return bool(options.setdefault("database", wanted) == wanted)
     return True
 

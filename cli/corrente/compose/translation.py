@@ -136,6 +136,7 @@ def attempt(stack: Stack, target: Target, choices: Choices) -> None:
     run(AFTER_ROUTES, stack, target)
     servers = [each for each in stack.apps if recipes.recipe_of(each) or each.obstacle]
     links.connect_unnamed(servers, stack)
+    links.connect_siblings(stack)
     links.connect_unused(servers, stack)
     links.set_orders(stack)
     run({"volumes": recipes.apply, "command": recipes.keep_single}, stack, target)

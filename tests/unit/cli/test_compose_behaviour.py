@@ -106,8 +106,8 @@ def test_a_variable_that_stays_is_not_said_to_be_rewritten(tmp_path, name, value
 
 # The services, values of the entries, and a part of the notes. After a ! it is one that they do not have.
 CASES = {
-    "debugpy": (["a: {image: x, ports: ['8000:8000', '5678:5678']}"], {"a.tcp_ports": None}, "5678 is open only to"),
-    "n8n on debugpy's port": (["a: {image: n8nio/n8n, ports: ['5678:5678']}"], {"a.routes": ["/"]}, "!open only to"),
+    "debugpy": (["a: {image: x, ports: ['8000:8000', '5678:5678']}"], {"a.tcp_ports": None}, "these ports: 5678"),
+    "n8n on debugpy's port": (["a: {image: n8nio/n8n, ports: ['5678:5678']}"], {"a.routes": ["/"]}, "!these ports"),
     "CouchDB": (["a: {image: couchdb, ports: ['5984:5984']}"], {"a.routes": None}, "everyone could use it"),
     "a secret in a health check": (
         [

@@ -70,7 +70,7 @@ def test_entries(file, keys, value):
         ("owner", ["ARG REACT_APP_API_URL", "add the group minio", "add redis to uses", "healthcheck.interval"]),
         ("anchors", ["PIP_TOKEN", "after ? in DATABASE_URL", "numbered database", "below /code is now lost"]),
         ("long", ["8125/udp", "shm_size", "deploy.resources.reservations.memory", "local.env", "the edge has the routes"]),
-        ("lists", ["port 22 ", "FROM_THE_SHELL", "--profile debug", "A word of command"]),
+        ("lists", ["ports: 22", "FROM_THE_SHELL", "--profile debug", "A word of command"]),
     ],
 )
 def test_nothing_is_dropped_silently(file, parts):

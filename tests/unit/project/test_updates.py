@@ -3,6 +3,7 @@
 
 import dataclasses
 import hashlib
+import json
 import re
 
 import owner_system
@@ -23,6 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates imp
     versions,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.search import search
+from corrente.commands import update as update_verb
 from corrente.inventory import Inventory
 from corrente.project import Project
 
@@ -144,6 +146,18 @@ def test_the_list(project):
     assert f"redis 8.2 digest 8.2 ({digest('8.2')[7:14]})" in rows
     with pytest.raises(Problem, match="any of web, worker"):
         searched(project, "shop")
+
+
+def test_the_list_for_scripts(project, monkeypatch, capfd):
+    found = searched(project, "web")
+    monkeypatch.setattr(update_verb, "searched", lambda *_given: found)
+    monkeypatch.setattr("corrente.project.chosen", lambda: None)
+    update_verb.update_command.main(["--check", "--json"], standalone_mode=False)
+    # Pytest's sys.stdout is not the descriptor that the verb redirects, so it has the table too.
+    document = json.loads("{" + capfd.readouterr().out.partition("{")[2])
+    (image,) = document["images"]
+    assert document["ok"] and (image["names"], image["update"]) == (["web", "worker"], shop("1.4.10"))
+    assert image["outside_policy"] == ["1.5.0", "2.0.0"]
 
 
 def test_people_are_notified_once_of_each_series(project):
