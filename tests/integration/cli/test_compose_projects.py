@@ -29,3 +29,17 @@ def test_init_offers_the_import(tmp_path):
     assert child.exitstatus == 0 and "The inventory lacks" not in shown, shown
     apps = yaml.safe_load((machine.project / "inventories/prod/group_vars/all/apps.yml").read_text())["platform_apps"]
     assert list(apps) == ["site"] and apps["site"]["routes"] == ["/"] and "postgresql" in apps["site"]["uses"]
+
+
+def test_without_docker_the_dockerfile_tells_and_the_first_build_has_to_check(tmp_path):
+    machine = Machine(tmp_path, environment={"DOCKER_HOST": f"unix://{tmp_path}/no-docker.sock"})
+    shutil.copytree(REPOSITORY / "tests/standins/compose_cases/code-only-in-mount", machine.project, dirs_exist_ok=True)
+    write_files(tmp_path, {"bin/ssh": "#!/bin/sh\nexit 255\n"})
+    answers = {"hosts": "192.0.2.5", "domain": "shop.example.org", "operations_networks": "192.0.2.99"}
+    write_files(tmp_path, {"answers.yml": {**answers, "backup_url": "", "lock_images": False}})
+    shown = machine.succeed(CORRENTE, "init", f"--answers={tmp_path}/answers.yml", "--compose=compose.yaml")
+    assert "1. agenda: The image lacks the code: public, which" in shown and "Add `COPY . /srv/agenda`" in shown
+    assert "Its image was not checked, because this machine has no running Docker" in shown
+    inventory = machine.project / "inventories/prod"
+    assert "by the image's files: `volumes /srv/agenda`" in (inventory / "import-compose.md").read_text()
+    assert yaml.safe_load((inventory / ".unchecked-mounts.json").read_text())["agenda"][0]["path"] == "/srv/agenda"
