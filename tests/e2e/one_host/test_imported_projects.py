@@ -167,8 +167,8 @@ def imported(notes, request):
     """What each import has printed."""
     chosen = {item.callspec.params["name"] for item in request.session.items if "imported" in item.fixturenames}
     shown = {}
-    # The lab's containers cannot raise this limit.
-    notes.site.write(lab={"mongodb_open_files": notes.project.settings["mongodb_open_files"]})
+    # The lab's containers cannot raise these limits.
+    notes.site.write(lab={name: notes.project.settings[name] for name in ("mongodb_open_files", "neo4j_open_files")})
     for name in sorted(chosen):
         if service := PROJECTS[name].adds:
             sources = lab_images.sources(service)
