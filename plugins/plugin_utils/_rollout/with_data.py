@@ -74,11 +74,21 @@ def attempts(points: t.Sequence[Point]) -> list[Point]:
     return found
 
 
-def latest(points: t.Sequence[Point]) -> Point:
+def is_within_reach(point: Point, apps: t.Mapping[str, App]) -> bool:
+    for name in point["sets"].keys() & apps.keys():
+        one = apps[name].as_of(point["sets"][name])
+        if not one or is_outdated(one, apps[name], done=False):
+            return False
+    return True
+
+
+def latest(points: t.Sequence[Point], apps: t.Mapping[str, App]) -> Point:
     """Returns the point before the last release's first attempt, or the one that a later rollback has chosen."""
     if "returned_to" in points[0]:
         return named(points, points[0]["returned_to"])
-    return (attempts(points) or points[:1])[-1]
+    # An attempt that one application has given up may be older than several releases of another.
+    within_reach = [each for each in attempts(points) if is_within_reach(each, apps)]
+    return (within_reach or points[:1])[-1]
 
 
 def without_hosts(reported: Reported, off: t.Collection[str]) -> Reported:
@@ -111,9 +121,9 @@ def choose(
     points = [each for each in points if app in each["apps"]]
     if not points:
         raise Refusal(f"{app} has no recovery point. A rollout makes one, and it expires after {KEPT_DAYS} days.")
-    point = named(points, name) if name else latest(points)
-    others, done = f"Choose one with --point: {listed(points)}.", not name and "returned_to" in points[0]
     apps = rollback.histories(reported, desired)
+    point = named(points, name) if name else latest(points, apps)
+    others, done = f"Choose one with --point: {listed(points)}.", not name and "returned_to" in points[0]
     sets = {each: one for each in reported if (one := set_at(point, each, apps[each]))}
     if not name and any(is_outdated(sets[each], apps[each], done) for each in sets):
         raise Refusal(f"The last release of {', '.join(group['apps'])} has no recovery point. {others}")

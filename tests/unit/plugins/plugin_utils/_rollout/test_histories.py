@@ -18,6 +18,10 @@ KNOWN = {
     ],
     "a stale teammate": [Step("rollback"), Step("teammate")],
     "a failed migration and a corrected one": [Step("release", "half"), MIGRATION, Step("data")],
+    "two releases after one that was given up": [
+        *(Step("release", "errs", seed=673), Step("release", "migrates", seed=38094)),
+        *(Step("release", "migrates", seed=36415), Step("data")),
+    ],
     "a restore after a killed switch": [Step("release", fault=Fault("kill", "active", 0, True)), Step("restore")],
     "a rollback with data is killed while it opens": [
         *(Step("data", fault=Fault("kill", "desired_state", 10, True)), Step("write"), Step("data")),

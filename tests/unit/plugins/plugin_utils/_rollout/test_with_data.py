@@ -108,4 +108,4 @@ def test_an_attempt_of_one_tier_counts_like_one_of_all(first, second):
     catalog = {app: {"hosts": []} for app in apps}
     run = Run(catalog, {}, Record({"run": "r3"}, sharing=shared, desired=Desired(apps=apps)))
     made = [{**points.before_rollout(run, second.split()[0]), "time": 3}, point(2, 1)]
-    assert with_data.latest(made)["name"] == "r2" and with_data.attempts(made) == made
+    assert with_data.latest(made, {})["name"] == "r2" and with_data.attempts(made) == made
