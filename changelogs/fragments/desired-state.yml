@@ -17,3 +17,4 @@ bugfixes:
   - A host that was lost during a restore ends its maintenance page when it returns.
   - A job or worker that was moved off a host while that was off no longer runs there after its return.
   - The undo of a restore has the writes of the last second, and after an interruption those of the first attempt.
+  - A restore of MongoDB ends while a member is down. Its index builds waited for that member, with the site closed.

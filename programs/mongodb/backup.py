@@ -432,7 +432,8 @@ def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, logi
             chosen = fitting_parts(config, ca_file, home, server, cluster, only)
             copying.export(config["image"], home, server, revived, chosen)
             try:
-                copying.load(config["image"], home, target, chosen)
+                with repeated(lambda: copying.lower_quorum(cluster), FOLLOW, pymongo.errors.PyMongoError):
+                    copying.load(config["image"], home, target, chosen)
             except Failure:
                 with contextlib.suppress(pymongo.errors.PyMongoError):
                     copying.drop_staged(cluster)

@@ -8,6 +8,7 @@ Users and roles come from site.yml.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import pathlib
@@ -15,7 +16,6 @@ import re
 import shutil
 import typing as t
 
-# pylint: disable-next=unused-import
 import pymongo
 from bson.codec_options import CodecOptions, DatetimeConversion
 from bson.raw_bson import RawBSONDocument
@@ -180,6 +180,18 @@ def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], tar
                 raise
         target.server.admin.command("fsync")
         command = again
+
+
+def lower_quorum(server: Client) -> None:
+    """Let this user's index builds end with a majority. mongorestore waits for all members, even one that is down."""
+    builds = {"$match": {"command.createIndexes": {"$exists": True}, "command.$db": {"$exists": True}}}
+    for build in server.admin.aggregate([{"$currentOp": {}}, builds]):
+        command = build["command"]
+        database, collection = server[command["$db"]], command["createIndexes"]
+        names = [index["name"] for index in command["indexes"]]
+        # The build may have ended meanwhile.
+        with contextlib.suppress(pymongo.errors.OperationFailure):
+            database.command("setIndexCommitQuorum", collection, indexNames=names, commitQuorum="majority")
 
 
 def exchange(server: Client, parts: list[Part]) -> None:
