@@ -12,7 +12,9 @@
     that: __neo4j_appliers is reachable and (__neo4j_only_empties is defined or __neo4j_appliers.stdout_lines | length > 0)
     fail_msg: >-
       {{ 'The host cannot be reached' if __neo4j_appliers is unreachable else 'The host has no applier: run site.yml' }}.
-      The graph was not changed. Rebuild it afterwards.
+      The graph was not changed.
+      {{ 'The next deployment that reaches the host rebuilds it' if __neo4j_only_empties is defined
+         else 'Rebuild it afterwards' }}.
     quiet: true
 
 - name: Stop the appliers
