@@ -15,6 +15,8 @@
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_tier`: the tiers to restore, separated by commas. `volumes` is one of them. Default: all, including those that still serve.
 # - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
+# - `restore_together`: `true` returns all stores to the last moment that they share, up to `restore_to`. By default each
+#   has its own newest backup, which loses less, but lets the stores of an application disagree.
 # - `restore_check`: `false` skips the check of the backups. Use it if the backup host cannot restore until this run has set it up.
 - name: Check the options
   import_playbook: internal/options.yml

@@ -2,25 +2,28 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Replaces live data with the data of a backup.
 #   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_tier=mongodb -e restore_to=2026-12-17T14:30:00Z -e restore_confirm=<platform_name>
-# While the applications serve, the backup is restored into temporary servers and checked, and so are the logins, the
-# space and the safety copy. If that fails, nothing is stopped or changed.
-# Then the applications that use the data are stopped, their visitors get the maintenance page, and the data to be
-# replaced is backed up.
+#   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_app=shop -e restore_to=newest -e restore_confirm=<platform_name>
+# While the applications serve, the backup is restored into temporary servers, checked, and put beside the live data.
+# If that fails, nothing is stopped or changed.
+# Then the applications that use the data are stopped, their visitors get the maintenance page, the data to be replaced
+# is backed up, and the stores are exchanged. A backup of the restored data follows once the site is open.
 # A collection is replaced at once; keys and objects are replaced one at a time. Neo4j is unavailable while its graph is replaced.
 # PostgreSQL restarts once if all of it is restored. Containers that mount a restored volume are stopped for the exchange.
 # If you repeat an interrupted restore within a day, it uses the same backup. To copy single items by hand, use `restore_beside.yml`.
 #
 # Options:
-# - `restore_tier` (required): one or more of `mongodb`, `minio`, `postgresql`, `redis` and `volumes`, separated by commas.
-#   Also `neo4j`, if applications write to it.
-# - `restore_to` (required): a time in UTC; writes before that second are restored. `newest` takes the latest backup, which may already contain the damage.
+# - `restore_app`: an application, all of whose stores return to one moment. Those that share its data go with it.
+# - `restore_tier`, in place of that: one or more of `mongodb`, `minio`, `postgresql`, `redis` and `volumes`,
+#   separated by commas. Also `neo4j`, if applications write to it.
+# - `restore_to`: a time in UTC; writes before that second are restored. `newest` takes the latest backup, which may already contain the damage.
+# - `restore_point`, in place of that: the undo that a restore has printed. With `restore_app`, also a recovery point.
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_only`: collections (`database.collection`, separated by commas), databases of PostgreSQL, one bucket, or a pattern of Redis keys.
 #   For volumes: `app`, `app/volume` or `app/volume/host`, separated by commas.
 # - `restore_safety_copy`: `false` skips the backup of the data to be replaced.
 # - `restore_accept_damage`: `true` restores even if the check finds damage.
 # - `restore_online`: `true` lets the applications run. What they write during the restore may be replaced.
-# - `restore_check`: `false` skips the check before the applications stop, which saves loading the backup twice.
+# - `restore_check`: `false` stops the applications first, and loads the backup while they are stopped.
 # - `restore_json`: `true` prints the report as JSON instead of sentences.
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml

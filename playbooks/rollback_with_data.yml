@@ -3,14 +3,14 @@
 # Returns an application to the release and the data that it had before its last migration.
 #   ansible-playbook playbooks/rollback_with_data.yml -i inventories/prod -e rollback_app=shop -e restore_confirm=<platform_name>
 # Applications that share the data go with it. They are stopped meanwhile, and their visitors get the maintenance page.
-# Before that, the point is restored into temporary servers and checked, and so are the space and the old images.
+# Before that, the point is checked and put beside the live data, and the hosts pull the old images.
 # Later writes are set aside, and the run says how to get them back. If it is interrupted, run it again.
 # The inventory still describes the newer release. Change it before the next `site.yml`.
 #
 # Options:
 # - `rollback_app` (required): the application.
 # - `restore_confirm`: the value of `platform_name`. Without it, the run only says which writes it would set aside, and fails.
-# - `restore_check`: `false` skips the check of the data before the applications stop, which saves loading them twice.
+# - `restore_check`: `false` stops the applications first, and loads the data while they are stopped.
 # - `rollback_point`: another recovery point, or its last four characters. A point has the name of the run that made it.
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml

@@ -19,6 +19,7 @@ class ActionModule(DataAction):
     def do_restore(self) -> Result:
         def restore(driver: Driver) -> Restore:
             home = str(self.variables["backup_home"])
-            return Restore(driver.engine, self.stores, self.backup_host, driver.site.checks, home=home)
+            sharing = self.inputs.deployed.sharing() if self.stores.options.app else {}
+            return Restore(driver.engine, self.stores, self.backup_host, driver.site.checks, home=home, sharing=sharing)
 
         return self.conduct(restore)

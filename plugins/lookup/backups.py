@@ -69,7 +69,8 @@ _list:
     - Without a question, each tier has C(driver), C(schedule), C(warning_minutes), C(critical_minutes), C(hosts), C(scheduled) (whether backups are made) and
       C(follows) (the tier from which its data are rebuilt, or an empty text).
     - The volumes of all applications count as the tier C(volumes). It also has C(applications), with the hosts of each.
-      Its keys are data names, and C(members) has the application of each.
+      Its keys are data names, and C(members) has the application of each. C(callers) are the applications that
+      keep data in a stateful one.
     - For V(restore) it has C(problems), a list of messages, and C(after), the tiers whose task file C(restored.yml) must run.
       Its C(notes) say what is left to do on a host that is off.
   type: list

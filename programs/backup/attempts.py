@@ -36,22 +36,15 @@ class Attempt:
         self.checks = read(self.checks_file) or {}
         # It outlasts the restore, since the controller may be killed before it learns that the restore has ended.
         self.name, self.undo_file = name, settings.directory / "undo.json"
+        # By store, what earlier runs of this restore have begun to put into place.
         records = [read(self.undo_file) or {}, *peers.versions(settings, self.undo_file)] if name else []
         self.undo: Json = {tier: one for record in records for tier, one in record.get(name, {}).items()}
 
-    def first_undo(self, tier: str, undo_to: int | None, moment: float) -> int | None:
-        """Returns the undo of the first run that began to replace a store. Later safety copies lack its writes."""
-        self.undo.setdefault(tier, {"undo_to": undo_to, "moment": moment, **self.asked})
-        self.save_undo()
-        return t.cast(int | None, self.undo[tier]["undo_to"])
-
-    def forget_undo(self, tier: str) -> None:
-        self.undo.pop(tier, None)
-        self.save_undo()
-
-    def save_undo(self) -> None:
+    def remember(self, found: t.Mapping[str, Found]) -> None:
+        """Notes which backups this restore begins to put into place. All its runs take the same."""
+        new = {tier: {"moment": one.copies[0][1].end, **self.asked} for tier, one in found.items()}
         if self.name:
-            known = {**(read(self.undo_file) or {}), self.name: self.undo}
+            known = {**(read(self.undo_file) or {}), self.name: {**new, **self.undo}}
             write(self.undo_file, json.dumps(dict(sorted(known.items())[-KEPT_UNDOS:])))
 
     def moment_of_newest(self, tier: str, recovers: bool) -> float | None:
@@ -66,8 +59,8 @@ class Attempt:
         return repeated(tier, self.before, only)
 
     def note_checked(self, found: t.Mapping[str, Found]) -> None:
-        for tier, (copies, _unread) in found.items():
-            self.checks[tier] = {"moment": copies[0][1].end, "time": time.time(), "only": self.asked["only"]}
+        for tier, one in found.items():
+            self.checks[tier] = {"moment": one.copies[0][1].end, "time": time.time(), "only": self.asked["only"]}
         write(self.checks_file, json.dumps(self.checks))
 
     def forget_checked(self, tiers: t.Container[str]) -> None:
@@ -83,8 +76,8 @@ class Attempt:
 
     def choose(self, found: t.Mapping[str, Found]) -> None:
         self.chosen = {}
-        for tier, (copies, _unread) in found.items():
-            self.chosen[tier] = {"moment": copies[0][1].end, "time": time.time(), **self.asked}
+        for tier, one in found.items():
+            self.chosen[tier] = {"moment": one.copies[0][1].end, "time": time.time(), **self.asked}
             self.chosen[tier]["partial"] = self.is_partial(tier)
         self.save()
         self.forget_checked(found)
@@ -110,6 +103,10 @@ class Attempt:
             completed = {**(read(self.completed_file) or {}), **dict.fromkeys(tiers, time.time())}
             write(self.completed_file, json.dumps(completed))
         self.withdraw(tiers)
+
+
+def is_half_replaced(settings: Settings, tiers: t.Iterable[str]) -> bool:
+    return any(map(Attempt(settings, "", named=True).is_partial, tiers))
 
 
 def unfinished(begun: t.Sequence[Json], completed: t.Sequence[Json], now: float) -> Json:

@@ -106,7 +106,7 @@ def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None, star
             source = restored.get(source_of(settings, tier))
             until = source.report["moment"] if source else moment
             try:
-                copies, unread = restore.find(settings, tier, until)
+                copies, unread, *_more = restore.find(settings, tier, until)
                 chosen = restore.Found(in_turn(copies, datetime.datetime.now(datetime.UTC).date()), unread)
                 restored[tier] = restore.bring_back(settings, tier, chosen, until, scratch)
                 systems[tier] = restored[tier].report

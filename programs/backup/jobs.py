@@ -10,6 +10,7 @@ import math
 import os
 import resource
 import shutil
+import threading
 import time
 import typing as t
 
@@ -17,6 +18,7 @@ from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, peers, standby
 from ..backup_base.drivers import optional
+from ..backup_base.meeting import Cut
 from ..backup_base.order import next_number
 from ..backup_base.settings import Failure, Json, Settings, read, write
 from ..backup_base.space import demand_server_space
@@ -27,10 +29,11 @@ from ..neo4j import enterprise as neo4j_enterprise
 from ..postgresql import backup as postgresql
 from ..redis import backup as redis
 from ..volumes import backup as volumes
-from . import handover, shared_state
+from . import epochs, handover, shared_state
 from .repository import Repository
 
 CLOCK = 60.0  # seconds by which this host's clock may differ from a system's
+UPLOADS = threading.Semaphore(2)
 
 # Each system is a module with the same functions. The graph has no `enter`: entries of the ledger would show in the applications' queries.
 SYSTEMS: dict[str, t.Any] = {
@@ -96,14 +99,16 @@ def back_up(
     tier: str,
     defers: bool = False,
     parts: t.Sequence[str] = (),
-    collected: t.Callable[[Json], None] = lambda _manifest: None,
+    collected: t.Callable[[Json], t.Mapping[str, str]] = lambda _manifest: {},
+    cut: Cut | None = None,
 ) -> Json:
     """Bring the system's set up to date and take it as a snapshot at every repository that can be reached.
 
     Returns the new state: `kept` says how many took it, `problem` what went wrong; all is well where that is empty. Where it `defers` to a rollout, it does
     nothing while one works on the tier, nor while its data are still to be brought back, and says so.
 
-    A recovery point needs only some `parts`, so its state is not stored. `collected` gets the manifest before restic.
+    A recovery point needs only some `parts`, so its state is not stored. `collected` gets the manifest before restic,
+    and returns further tags for the snapshot. The `cut` is for a backup at one moment with other stores.
     """
     system, config, home = system_of(settings, tier), settings.tiers[tier], settings.set_of(tier)
     with locked(home.with_suffix(".lock")):
@@ -125,14 +130,14 @@ def back_up(
             if abs(now - began) > CLOCK:
                 problems.append(f"CLOCK: This host's clock is {began - now:+.0f} s off {tier}'s. The backup has the right times; set the clock.")
             context = {"parts": parts, "taken_over": taken_over, "spares_hosts": bool(settings.backup_hosts)}
-            manifest = system.collect({**config, **context}, settings.ca_file, home, previous, now)
+            manifest = system.collect({**config, **context, "cut": cut}, settings.ca_file, home, previous, now)
             manifest.update(tier=tier, platform=settings.platform, time=now, ledger=ledger.Journal(settings).entries(tier))
             write(home / "manifest.json", json.dumps(manifest))
             system.tidy(home, manifest)
-            collected(manifest)
+            tags = collected(manifest)
             problems += filter(None, [manifest.get("failed")])
             state.update({key: manifest[key] for key in ("oplog", "dumped", "gap", "pause") if key in manifest})
-            problems += store(settings, tier, manifest, state)
+            problems += store(settings, tier, manifest, state, tags)
             if state["kept"]:
                 state["end"] = manifest["to"]
                 state.update(success=now, recovery_point=manifest["to"], notes=manifest.get("notes", []))
@@ -181,13 +186,24 @@ def take_number(settings: Settings, tier: str, end: float = math.inf) -> int:
     return number
 
 
-def store(settings: Settings, tier: str, manifest: Json, state: Json) -> list[str]:
+@contextlib.contextmanager
+def upload_slot() -> t.Iterator[None]:
+    """Limits the memory of stores that are backed up together. None waits long, since an upload may take hours."""
+    has_slot = UPLOADS.acquire(timeout=60)
+    try:
+        yield
+    finally:
+        if has_slot:
+            UPLOADS.release()
+
+
+def store(settings: Settings, tier: str, manifest: Json, state: Json, tags: t.Mapping[str, str]) -> list[str]:
     """Give the set to every repository, and count in `state` those that took it. Returns what went wrong.
 
     Another backup host that is off is no failure.
     """
     problems, number = [], take_number(settings, tier, manifest["to"])
-    silent = peers.silent(settings)
+    silent, more = peers.silent(settings), [f"{name}={value}" for name, value in tags.items()]
     for path in settings.repositories:
         if path in silent:
             continue
@@ -195,7 +211,8 @@ def store(settings: Settings, tier: str, manifest: Json, state: Json) -> list[st
             if path.startswith("rest:") and path != settings.repositories[0]:
                 demand_server_space(settings, path)
             repository = Repository(settings, tier, path)
-            summary = repository.add(settings.set_of(tier), manifest["from"], manifest["to"], number)
+            with upload_slot():
+                summary = repository.add(settings.set_of(tier), manifest["from"], manifest["to"], number, *more)
         except Failure as exc:
             problems.append(str(exc))
         else:
@@ -218,7 +235,8 @@ def store_rest(settings: Settings, tier: str, state: Json) -> None:
         return
     write(home / "manifest.json", json.dumps(manifest))
     outcome = {"kept": 0}
-    problems = store(settings, tier, manifest, outcome)
+    is_replaced = manifest["to"] <= epochs.beginning(settings, tier)
+    problems = store(settings, tier, manifest, outcome, {epochs.REPLACED: "1"} if is_replaced else {})
     if not outcome["kept"]:
         raise Failure("NOT_STORED", f"No repository has taken the last writes of the former server: {'; '.join(problems)}")
     state["recovery_point"] = manifest["to"]

@@ -1,16 +1,17 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restore has done, in sentences. Pure."""
+"""The sentences with which a restore ends. Pure."""
 
 from __future__ import annotations
 
-import math
+import shlex
 import typing as t
 
 from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Json
 
 
-def sentences(reports: t.Mapping[str, Json], only: str) -> list[str]:
+def sentences(reports: t.Mapping[str, Json], only: str, command: str = "") -> list[str]:
+    """``command`` is that of `corrente` for the same data, without a time."""
     lines = []
     for tier, report in reports.items():
         details = [f"Damaged: {text}" for text in report.get("wrong", ())]
@@ -20,33 +21,28 @@ def sentences(reports: t.Mapping[str, Json], only: str) -> list[str]:
         else:
             lines.append(f"{tier} was not restored.")
         lines += [f"  {text.rstrip('.')}." for text in details]
-        if "moment" in report:
-            lines.append(f"  {undo(tier, report, only)}")
-    return lines
+    replaced = {tier: report for tier, report in reports.items() if "moment" in report}
+    return [*lines, undo(replaced, only, command)] if replaced else lines
 
 
 def restored(tier: str, report: Json, only: str) -> str:
-    what = f"{only} in {tier}" if only else tier
+    parts = only or ", ".join(report.get("parts", ()))
     source = f"snapshot {report['snapshot']} in {report['repository']}"
-    return f"Restored {what} to {iso(report['moment'])}, from {source}."
+    return f"Restored {f'{parts} in {tier}' if parts else tier} to {iso(report['moment'])}, from {source}."
 
 
 def loss(report: Json) -> str:
     begin, end = iso(report["moment"]), iso(report["replaced"])
     if report["merged"]:
         return f"Changes to the restored keys between {begin} and {end} are undone. Newer keys stay."
-    if report["undo_to"] is None:
+    if report["undo"] is None:
         return f"Lost: whatever was written between {begin} and {end}."
     return f"Set aside: whatever was written between {begin} and {end}."
 
 
-def undo(tier: str, report: Json, only: str) -> str:
-    if report["undo_to"] is None:
+def undo(reports: t.Mapping[str, Json], only: str, command: str) -> str:
+    name = next(iter(reports.values()))["undo"]
+    if name is None:
         return "This cannot be undone, because no backup was made of the replaced data."
-    moment = iso(report["undo_to"])
-    part = f" --only '{only}'" if only else ""
-    gap = math.ceil(report["replaced"] - report["undo_to"])
-    return (
-        f"To undo it: corrente restore {tier}{part} --to {moment}, or restore.yml with restore_to={moment}. "
-        f"That backup ends {max(gap, 0)} s before the restore did."
-    )
+    command = command or shlex.join(["corrente", "restore", *reports, *(["--only", only] if only else [])])
+    return f"To undo it: {command} --point {name}, or restore.yml with restore_point={name} in place of restore_to."

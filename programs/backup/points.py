@@ -69,7 +69,7 @@ def check(settings: Settings, point: Point) -> None:
         copies, silent = everywhere(settings, tier)
         snapshots, moment = [one for _repository, one in copies], point["moments"][tier]
         replays = system_of(settings, tier).REPLAYS
-        # The backup of the writes that are set aside brings the rest of the log.
+        # A restore first backs up the rest of the log.
         is_recent = replays and all(one.end < moment for one in snapshots)
         if not is_recent and not snapshot_for(snapshots, moment, replays):
             cause = f"The recovery point {point['name']} has expired, or its backup of {tier} was not stored."

@@ -147,9 +147,9 @@ class Repository:
                 raise name_of(code, errors.read(), self.where)
             return output.read()
 
-    def add(self, directory: pathlib.Path, begin: float, end: float, number: int = 0) -> Json:
+    def add(self, directory: pathlib.Path, begin: float, end: float, number: int = 0, *more: str) -> Json:
         """Take the directory as a snapshot. The answer is restic's summary: snapshot_id, total_bytes_processed, data_added_packed (bytes)."""
-        tags = f"from={begin:.3f},to={end:.3f},number={number}"
+        tags = ",".join([f"from={begin:.3f},to={end:.3f},number={number}", *more])
         # Without --force restic reads only files whose size, time or inode changed since the last snapshot.
         command = ["backup", ".", "--json", "--no-scan", "--host", self.host, "--tag", tags]
         try:

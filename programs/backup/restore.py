@@ -15,6 +15,7 @@ from ..backup_base.containers import Revived, Scratch
 from ..backup_base.drivers import is_selected
 from ..backup_base.order import Snapshot, choose
 from ..backup_base.settings import Failure, Json, Settings, read, size
+from . import epochs
 from .handover import highest_elsewhere
 from .jobs import has_ledger, recovery, silent_hosts, system_of
 from .repository import Repository
@@ -55,10 +56,15 @@ Copies = list[tuple[Repository, Snapshot]]
 
 
 class Found(t.NamedTuple):
-    """The `copies` of one backup. `unread` has a sentence for each repository that has not listed its snapshots."""
+    """The `copies` of one backup. `unread` has a sentence for each repository that has not listed its snapshots.
+
+    `notes` are for the report. A `position` in the store's log ends the replay, in place of a time.
+    """
 
     copies: Copies
     unread: t.Sequence[str] = ()
+    notes: t.Sequence[str] = ()
+    position: t.Sequence[int] = ()
 
 
 def is_new_repository(settings: Settings, path: str, problem: Failure) -> bool:
@@ -113,7 +119,11 @@ def find(settings: Settings, tier: str, moment: float | None, all_answer: bool =
     source = next(repository for repository, snapshot in alike if snapshot is chosen)
     before = max((snapshot.time for repository, snapshot in alike if repository is source and snapshot.time < chosen.time), default=0.0)
     unread = [f"a repository could not be listed, and may have a better backup: {problem}" for problem in problems]
-    return Found([(repository, snapshot) for repository, snapshot in alike if snapshot.time > before], unread)
+    notes = []
+    if moment is None and (restored := epochs.restore_after([chosen], 0)):
+        cause = f"This is the backup from before the restore of {iso(restored)}, since none was made after it"
+        notes.append(f"{cause}. So the data that it had replaced are back. To have its result, repeat that restore")
+    return Found([(repository, snapshot) for repository, snapshot in alike if snapshot.time > before], unread, notes)
 
 
 def fetch(copies: Copies, home: pathlib.Path) -> tuple[Snapshot, list[str]]:
@@ -143,7 +153,8 @@ def bring_back(settings: Settings, tier: str, found: Found, moment: float | None
     # Where nothing is replayed, the snapshot's own moment is the one.
     until = min(moment, manifest["to"]) if moment is not None else manifest["to"]
     with timed(phases, "load"):
-        revived = system.revive(scratch, settings.tiers[tier], home, manifest, moment if moment is not None and moment <= manifest["to"] else None)
+        config = {**settings.tiers[tier], "position": found.position}
+        revived = system.revive(scratch, config, home, manifest, moment if moment is not None and moment <= manifest["to"] else None)
     numbers = ledger.until(ledger.numbers(settings.secret("ledger"), revived.ledger), until)
     report = {
         "repository": found.copies[len(damaged)][0].where,
@@ -153,7 +164,7 @@ def bring_back(settings: Settings, tier: str, found: Found, moment: float | None
         + (ledger.findings(manifest["ledger"], numbers, until) if has_ledger(tier) else []),
         "newest": numbers[-1] * 60 if numbers else None if has_ledger(tier) else until, "bytes": size(home), "notes": list(revived.notes),
     }  # fmt: skip
-    report["notes"] += silent_hosts(settings)
+    report["notes"] += [*found.notes, *silent_hosts(settings)]
     return Restored(home, revived, report)
 
 

@@ -11,7 +11,7 @@ import datetime
 import itertools
 import typing as t
 
-from ..backup_base.order import TOLERANCE, Snapshot, misdated
+from ..backup_base.order import MOMENT, TOLERANCE, Snapshot, misdated
 
 HOUR, DAY = 3600, 86400
 KEEP = {
@@ -75,7 +75,9 @@ def kept(snapshots: t.Sequence[Snapshot], rules: Rules) -> set[Snapshot]:
         for one in snapshots:
             if ages[one] >= rules[name] * DAY:
                 continue
-            label = datetime.datetime.fromtimestamp(one.time).strftime(period)
+            # The snapshots of one moment belong to one period, however long each has taken.
+            date = one.end if MOMENT in dict(one.tags) else one.time
+            label = datetime.datetime.fromtimestamp(date).strftime(period)
             # The oldest one stays too, so that the history is as long as it can be.
             if label != last or one is snapshots[-1]:
                 found.add(one)

@@ -1,29 +1,37 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What a driver, the module of one kind of store, offers to backups and restores.
 
-Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and bring. These are optional:
+Every driver has REPLAYS, REACHED, clock, collect, tidy, check, revive and staged:
+
+    staged(config, ca_file, home, revived, login, only)    a context manager. While the platform serves, it refuses what
+        the store would, and puts the data beside the live ones. It gives the function that exchanges them.
+
+One that REPLAYS also has these two. Its `revive` stops at the "position" of its `config`, if that is not empty.
+
+    marking(config, ca_file)        a context manager, whose function returns the present: a second that the backups
+                                    have to reach, and the position in the log
+    pass_second(config, ca_file)    returns once the log has begun a new second
+
+These are optional:
 
     enter(config, ca_file, number, entry, oldest)          write the ledger's entry; those below `oldest` may go
-    dry_run(scratch, config, ca_file, home, revived)       in a drill: do what `bring` does, without changing the platform; raises Failure
-    check_target(config, ca_file, home, revived, login, only)    while the platform serves: refuse what `bring` would
+    dry_run(scratch, config, ca_file, home, revived)       in a drill: do what a restore does, without changing the platform; raises Failure
     after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
     collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
     leave_set(home)                                        another backup host's snapshot is about to replace the set
-    present(config, ca_file)                               with REPLAYS: a moment between earlier and later writes
     names_of(manifest)                                     the buckets or volumes of a backup, if it may lack some
-    LAG = 3                                                seconds after which a write is in a backup
     ONE_AT_A_TIME = True                                   `only` is one name
-    BACKS_UP_DURING_RESTORE = True                         `bring` runs without the set's lock, because no backup can see half of it
+    BACKS_UP_DURING_RESTORE = True                         the exchange runs without the set's lock, because no backup can see half of it
     CONTINUES_FROM_SNAPSHOT = True                         another backup host's newer snapshot replaces this host's set
     STREAMS = True                                         a standby that hands back stores its log by one more backup
     MAY_HAVE_NO_BACKUP = True                              a disaster recovery goes on if no repository has a backup of it
     MERGES = True                                          a restore leaves keys alone that the backup does not have
     STAYS_AS_FILES = True                                  a restore beside the platform leaves a directory, and no server
 
-`bring` and `dry_run` may return notes for the report. The `config` of `bring` and `check_target` also has
-"recovery", which is true in a disaster recovery, and "began", the time at which the restore began. That of `bring` has
-"lock", the path of the set's lock. With "exact", `only` names whole databases, and what
-the backup lacks is removed from them. The `config` of `collect` may have "parts": no others need to be up to date.
+The exchange and `dry_run` may return notes for the report. The `config` of `staged` also has "recovery", which is true
+in a disaster recovery, "began", the time at which the restore began, and "lock", the path of the set's lock. With
+"exact", `only` names whole databases. With "removes", what the backup lacks is removed from the parts that `only`
+names. The `config` of `collect` may have a "cut" (meeting.py), and "parts": no others need to be up to date.
 Its "taken_over" is the end of a newer backup by another backup host, or 0. With "spares_hosts", which `dry_run` gets
 too, a host that is off is a note and no failure.
 """

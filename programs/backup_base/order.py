@@ -14,6 +14,8 @@ from .settings import Failure, Json
 
 # Seconds by which the clocks of two hosts may differ before a date counts as wrong.
 TOLERANCE = 300.0
+# The tag of a snapshot that was made at one moment with those of other stores.
+MOMENT = "moment"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -30,6 +32,7 @@ class Snapshot:
     host: str = ""
     size: int = 0
     number: int = 0
+    tags: tuple[tuple[str, str], ...] = ()
 
     @classmethod
     def of(cls, found: Json) -> Snapshot:
@@ -37,7 +40,8 @@ class Snapshot:
         tags = dict(tag.partition("=")[::2] for tag in found.get("tags") or [])
         size = (found.get("summary") or {}).get("total_bytes_processed", 0)
         begin, end = float(tags.get("from", made)), float(tags.get("to", made))
-        return cls(found["id"], made, begin, end, found.get("hostname", ""), size, int(tags.get("number", 0)))
+        number = int(tags.get("number", 0))
+        return cls(found["id"], made, begin, end, found.get("hostname", ""), size, number, tuple(tags.items()))
 
     @property
     def position(self) -> tuple[float, float]:

@@ -29,7 +29,8 @@ TIMEOUT = 5
 REMEMBERED = 60
 # Beside the repositories. restic's server shows no file under another name.
 PUBLISHED = "records/config"
-RECORDS = ("recovery.json", "recovery-points.json", "restoring.json", "restores.json", "ledger-undone.json", "undo.json")
+RECORDS: tuple[str, ...] = ("recovery.json", "recovery-points.json", "restoring.json", "restores.json")
+RECORDS += ("ledger-undone.json", "undo.json", "epochs.json")
 RECORDS_OF_A_SET = (".json", ".order.json", ".drill.json")
 # These may quote a repository's URL with its login.
 PRIVATE_KEYS = ("problem", "notes", "listed")

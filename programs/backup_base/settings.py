@@ -8,9 +8,9 @@ import dataclasses
 import hashlib
 import hmac
 import json
-import os
 import pathlib
 import shutil
+import threading
 import typing as t
 
 from ...plugins.module_utils._base.files import replaced
@@ -50,7 +50,7 @@ def message_in(line: bytes | bytearray) -> Json:
 class Settings:
     """`key` is the one secret from which each tier's repository has its own password; `s3` has the keys of S3 by restic's names for them,
     `tiers` holds how each system is reached. `backup_hosts` has the repository of each backup host in the inventory's
-    order, if there are several.
+    order, if there are several. `together` has the stores of the common schedule, and `max_pause` is in seconds.
     """
 
     platform: str
@@ -65,6 +65,8 @@ class Settings:
     keep: dict[str, int]
     tiers: dict[str, Json] = dataclasses.field(repr=False)
     backup_hosts: tuple[str, ...] = ()
+    together: tuple[str, ...] = ()
+    max_pause: float = 2
 
     @classmethod
     def load(cls, path: str = FILE) -> Settings:
@@ -73,6 +75,8 @@ class Settings:
             with open(path, encoding="utf-8") as stream:
                 found = json.load(stream)
             found["backup_hosts"] = tuple(found.get("backup_hosts", ()))
+            found["together"] = tuple(found.get("together", ()))
+            found.setdefault("max_pause", cls.max_pause)
             known = {field.name for field in dataclasses.fields(cls)} - {"tiers"}
             values = {name: found[name] for name in known}
         except OSError as exc:
@@ -93,7 +97,7 @@ class Settings:
 
 def write(path: pathlib.Path, text: str, mode: int = 0o600) -> None:
     """The file has its new content or the old one, also after a power cut."""
-    with replaced(path, mode=mode, tag=str(os.getpid())) as stream:
+    with replaced(path, mode=mode, tag=str(threading.get_native_id())) as stream:
         stream.write(text.encode())
 
 

@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """platform-backup: the backups of the platform, on the backup host.
 
-    platform-backup run mongodb [redis ...]      bring the set up to date and keep a snapshot of it
+    platform-backup run mongodb [redis ...]      bring the sets up to date and keep snapshots of them, at one moment
+    platform-backup together                     the same for the stores of the common schedule
     platform-backup base                         dump MongoDB anew where that is due; the next backup takes it into the set
     platform-backup ledger                       write this minute's number into every store
     platform-backup status                       what there is, and what can be restored
@@ -17,11 +18,15 @@
     platform-backup password TIER                print the password of that repository, for restic
     platform-backup check TIER ... [--to TIME] [--only NAME] < logins.json    refuse what that restore would refuse
     platform-backup check TIER ... [--to TIME] --recovery                     the same for stores that are rebuilt first
-    platform-backup restore TIER ... [--to TIME] [--only NAME] --into-place < logins.json
+    platform-backup restore TIER ... [--to TIME | --point NAME] [--only NAME] --into-place < logins.json
+    platform-backup follow                       the progress of a check that waits for its restore
+    platform-backup cancel                       end that check, and remove what it has put beside the live data
+    platform-backup after-restore TIER ...       back up the restored data
 
 TIME is UTC, as 2026-12-17T14:30:00Z; what was written before that second is there. Ends with 1, and a word for the cause, where anything is wrong.
 The timers add --scheduled, with which a standby does nothing while an earlier backup host answers.
-A restore answers in JSON, or in sentences if PLATFORM_BACKUP_OUTPUT is `text`.
+A restore answers in JSON, or in sentences if PLATFORM_BACKUP_OUTPUT is `text`. With PLATFORM_BACKUP_WAITS, a check
+goes on in the background, and keeps its data ready for the restore.
 """
 
 from __future__ import annotations
@@ -35,22 +40,25 @@ import sys
 import typing as t
 
 from ...plugins.module_utils._base.times import iso
-from ..backup import checks, escrow, outcome, point_making, point_return, postgresql_upgrade
+from ..backup import checks, escrow, listing, outcome, point_making, postgresql_upgrade, restore_commands, together
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
-from ..backup.further_copies import further_copies, spans_of
-from ..backup.jobs import SYSTEMS, back_up, backed_up, enter, is_on_duty, renew, state_of, system_of, tell
+from ..backup.jobs import SYSTEMS, backed_up, enter, is_on_duty, renew, state_of, tell
 from ..backup.points import check, load
-from ..backup.replacement import into_place
 from ..backup.restore import everywhere
 from ..backup.retention import make_room, prune
+from ..backup.staging import Request
+from ..backup.waiting import Waiting
 from ..backup_base import peers, standby
 from ..backup_base.settings import FILE, Failure, Json, Settings
 from ..backup_base.space import mark_if_full
 from ..copies.drill import start_applications, with_running_images
 
 COMMANDS = ["run", "base", "ledger", "status", "reach", "prune", "make-room", "drill", "beside", "end", "restore"]
-COMMANDS += ["try-upgrade", "points", "point", "check", "password"]
+COMMANDS += ["try-upgrade", "points", "point", "check", "password", "together", "follow", "cancel", "after-restore"]
+
+# Variables, because a host that still has an older version would refuse an option.
+WAITS, ATTEMPT = "PLATFORM_BACKUP_WAITS", "PLATFORM_BACKUP_ATTEMPT"
 
 
 def moment(text: str) -> float:
@@ -74,21 +82,6 @@ def status(settings: Settings, tiers: t.Sequence[str]) -> Json:
     return found
 
 
-def points(settings: Settings, tier: str) -> Json:
-    try:
-        copies, silent = everywhere(settings, tier)
-    except Failure as error:
-        copies, silent = [], [error]
-    replays, state = system_of(settings, tier).REPLAYS, state_of(settings, tier)
-    return {
-        "spans": spans_of(copies, replays),
-        "replays": replays,
-        "copies": further_copies(settings, tier, copies, replays),
-        "verified": state.get("drill_success"),
-        "problems": [str(problem) for problem in [state.get("problem"), *silent] if problem],
-    }
-
-
 def point(settings: Settings, request: Json) -> t.Mapping[str, t.Any]:
     match request["do"]:
         case "make":
@@ -97,16 +90,26 @@ def point(settings: Settings, request: Json) -> t.Mapping[str, t.Any]:
             check(settings, request["point"])
             return {}
         case "try":
-            return point_return.try_return(settings, request["point"], request["aside"], json.load(sys.stdin))
+            return restore_commands.try_return(settings, request["point"], json.load(sys.stdin), WAITS in os.environ)
         case "return":
             logins = json.load(sys.stdin)
-            return point_return.return_to(settings, request["point"], request["aside"], request["resumes"], logins)
+            return restore_commands.return_to(settings, request["point"], request["aside"], request["resumes"], logins)
     return {"points": load(settings)}
+
+
+def request_of(settings: Settings, tiers: t.Sequence[str], given: argparse.Namespace) -> Request:
+    chosen = None
+    if given.point:
+        chosen = restore_commands.point_named(settings, given.point, tiers)
+    elif given.together:
+        chosen = restore_commands.common_point(settings, tiers, given.to)
+    safety = not given.no_safety_copy
+    return Request(tiers, given.to, given.only, safety, given.accept_damage, given.recovery, chosen)
 
 
 def join_other_hosts(settings: Settings, given: argparse.Namespace) -> None:
     """A person's backup, recovery point or restore does not wait for the takeover."""
-    at_once = not given.scheduled and given.command in ("run", "point", "check", "restore")
+    at_once = not given.scheduled and given.command in ("run", "point", "check", "restore", "after-restore")
     # A full disk must not stop the commands that free it, or that only read.
     with contextlib.suppress(OSError):
         standby.poll(settings, at_once)
@@ -118,6 +121,8 @@ def main(arguments: t.Sequence[str]) -> int:
     parser.add_argument("command", choices=COMMANDS)
     parser.add_argument("tiers", nargs="*", metavar="TIER", help=f"{', '.join(SYSTEMS)}; all of the platform where none is named")
     parser.add_argument("--to", type=moment, metavar="TIME")
+    parser.add_argument("--point", metavar="NAME", help="the undo that a restore has printed, or a point in JSON")
+    parser.add_argument("--together", action="store_true", help="restore the last moment that all the stores share")
     parser.add_argument("--hours", type=float, default=8, help="how long the servers of `beside` stay, the time of the restore included; 8 by default")
     parser.add_argument(
         "--only", default="", help="collections (database.collection) or databases with commas between, a bucket, a pattern of keys, or app/volume"
@@ -145,6 +150,8 @@ def main(arguments: t.Sequence[str]) -> int:
         return 0
     # In their own order: the graph is restored to MongoDB's moment.
     tiers = [tier for tier in known if tier in given.tiers] or known
+    if given.command == "together":
+        tiers = [tier for tier in known if tier in settings.together]
     problems: list[str] = []
     answer: Json = {}
     if settings.backup_hosts:
@@ -154,10 +161,15 @@ def main(arguments: t.Sequence[str]) -> int:
             if not (on_duty if given.command == "run" else standby.acts(settings)):
                 return 0
             tiers = on_duty
-    if given.command == "run":
-        for tier in tiers:
-            answer[tier] = back_up(settings, tier, defers=True)
-            problems += [f"{tier}: {answer[tier]['problem']}"] if answer[tier]["problem"] else []
+    if given.command == "cancel" or (given.command in ("drill", "beside", "try-upgrade") and not given.scheduled):
+        Waiting(settings).cancel()
+    if given.command == "together":
+        # Each store's own timer follows, and reports what is still wrong.
+        answer = together.back_up_on_schedule(settings, tiers)
+    elif given.command == "run":
+        due = [tier for tier in tiers if not (given.scheduled and together.is_fresh(settings, tier))]
+        answer = together.back_up_all(settings, due)
+        problems = [f"{tier}: {state['problem']}" for tier, state in answer.items() if state["problem"]]
         # A repository that is down would cost a second timeout.
         problems = problems or escrow.spread(settings, only_changes=True)
     elif given.command == "base":
@@ -168,17 +180,26 @@ def main(arguments: t.Sequence[str]) -> int:
     elif given.command == "status":
         answer = status(settings, tiers)
     elif given.command == "points":
-        answer = {tier: points(settings, tier) for tier in tiers}
+        answer = {tier: listing.store_of(settings, tier) for tier in tiers}
     elif given.command == "point":
         print(json.dumps(point(settings, given.request)))
     elif given.command == "reach":
         problems = checks.out_of_reach(settings, tiers, given.to)
+        if given.together and not problems:
+            restore_commands.common_point(settings, tiers, given.to)
     elif given.command == "check":
-        asked = checks.Request(tiers, given.to, given.only, not given.no_safety_copy, given.accept_damage)
+        asked = request_of(settings, tiers, given)
         if given.recovery:
             checks.check_recovery(settings, asked)
+        elif WAITS in os.environ:
+            attempt = os.environ.get(ATTEMPT, "")
+            print(json.dumps(restore_commands.prepare(settings, asked, json.load(sys.stdin), attempt)))
         else:
-            checks.check_restore(settings, asked, json.load(sys.stdin))
+            restore_commands.check(settings, asked, json.load(sys.stdin))
+    elif given.command == "follow":
+        print(json.dumps(Waiting(settings).follow()))
+    elif given.command == "after-restore":
+        print(json.dumps(restore_commands.follow_up(settings, tiers)))
     elif given.command == "prune":
         tidy(settings)
         for tier in tiers:
@@ -199,16 +220,14 @@ def main(arguments: t.Sequence[str]) -> int:
         answer = postgresql_upgrade.dry_run(settings, given.version)
     elif given.command == "end":
         end(settings)
-    else:
+    elif given.command == "restore":
         if not given.into_place:
             raise Failure("UNSURE", "This replaces data of the platform: say --into-place. `platform-backup beside` restores beside it.")
-        options = not given.no_safety_copy, given.recovery, given.accept_damage
-        attempt = os.environ.get("PLATFORM_BACKUP_ATTEMPT", "")
-        answer = into_place(settings, tiers, given.to, json.load(sys.stdin), given.only, *options, attempt)
+        asked = request_of(settings, tiers, given)
+        answer = restore_commands.restore(settings, asked, json.load(sys.stdin), os.environ.get(ATTEMPT, ""))
     peers.publish(settings)
-    # A variable, because a host that still has an older version would refuse an option.
     if given.command == "restore" and os.environ.get("PLATFORM_BACKUP_OUTPUT") == "text":
-        print("\n".join(outcome.sentences(answer, given.only)))
+        print("\n".join(outcome.sentences(answer, given.only, os.environ.get("PLATFORM_BACKUP_COMMAND", ""))))
     elif answer:
         print(json.dumps(answer, indent=1))
     for problem in problems:

@@ -15,7 +15,7 @@ import socket
 import sys
 
 from ..backup_base.settings import Problem
-from ..volumes.agent import exchange, freezer, session
+from ..volumes.agent import exchange, freezer, session, writers
 from ..volumes.agent.host import FILE, Host
 
 
@@ -40,6 +40,7 @@ def main() -> None:
         elif given.command == "finish":
             exchange.finish(host)
         elif given.command == "resume":
+            freezer.resume(pathlib.Path(host.state, writers.STATE))
             freezer.resume(pathlib.Path(host.state))
         else:
             session.serve(host, socket.socket(fileno=0))

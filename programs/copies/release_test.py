@@ -8,6 +8,7 @@ import time
 import typing as t
 
 from ...plugins.module_utils._base.locks import locked
+from ..backup.waiting import Waiting
 from ..backup_base.settings import Json, Settings
 from . import companions, gateway, locks, pages, place, stores
 from .recipe import Recipe, with_requests
@@ -69,6 +70,8 @@ def measure(
     found = Measured(recipe.app, running.image if running else "", recipe.image)
     with place.made(settings, f"test-{recipe.app}", [recipe, running or recipe]) as copy:
         source = Source(copy)
+        # The rollout has the platform's lock, so a restore that still waits has lost its controller.
+        Waiting(settings).cancel()
         with locked(settings.directory / "restore.lock"):
             watchers = stores.provide(source, recipe, released, containers=2)
         companions.start(copy, recipe)

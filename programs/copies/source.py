@@ -41,12 +41,12 @@ class Source:
         """A backup from before the running release would lack its migration, so a new one is made."""
         settings = self.place.settings
         try:
-            copies, unread = restore.find(settings, driver, None)
+            copies, unread, *_more = restore.find(settings, driver, None)
         except Failure:
             copies, unread = [], ()
         if not copies or not released <= copies[0][1].end <= time.time() + TOLERANCE:
             jobs.back_up(settings, driver, defers=True)
-            copies, unread = restore.find(settings, driver, None)
+            copies, unread, *_more = restore.find(settings, driver, None)
         self.notes += [f"Of {driver}, {problem}" for problem in unread]
         if copies[0][1].end < released:
             self.notes.append(f"The backup of {driver} ({iso(copies[0][1].end)}) is older than the running release.")

@@ -20,9 +20,12 @@ import shutil
 import sqlite3
 import ssl
 import subprocess
+import time
+import typing as t
 import urllib.request
 
 from ..backup_base.containers import Revived, Scratch, answers, wait
+from ..backup_base.meeting import Cut
 from ..backup_base.resources import demand_engine_space
 from ..backup_base.settings import Failure, Json, read
 from . import discovered, fetch, s3
@@ -32,7 +35,8 @@ from .index import Index
 
 # Seconds for writes that began before the moment and end after it.
 SETTLED = 2.0
-LAG = SETTLED + 1
+# An object in the ledger's bucket, whose date is the server's own time of a moment with other stores.
+MARK = "moment"
 ONE_AT_A_TIME = True
 REPLAYS = False
 USER = "restored"  # at the throw-away server
@@ -127,9 +131,23 @@ def unversioned(config: Json, settings: Json) -> list[str]:
     return [*config["unversioned"], *(name for name in settings if "versioning" not in settings[name])]
 
 
+def marked(config: Json, ca_file: str, cut: Cut) -> float:
+    """Returns the time of the cut, once the writes from before it have ended. A listing has it in milliseconds."""
+    server = connect(config, ca_file)
+    server.head(f"{config['ledger']}/{MARK}")
+    with cut.taken():
+        put = s3.Request("PUT", f"{config['ledger']}/{MARK}", headers={"content-length": "1"}, body=io.BytesIO(b"0"))
+        server.read(put)
+        settled = time.monotonic() + SETTLED
+    moment = max(version.modified for version in server.versions(config["ledger"], MARK))
+    time.sleep(max(settled - time.monotonic(), 0))
+    return moment
+
+
 def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
     """`unreadable` has, by bucket, the keys that the server would not give. They do not stop the backup of the others."""
-    moment = int(now - SETTLED)
+    cut = Cut.of(config)
+    moment = marked(config, ca_file, cut) if cut.meeting else int(now - SETTLED)
     manifest: Json = {"indexed": True, "buckets": {}, "unreadable": {}, "from": moment, "to": moment}
     manifest.update(discover(config, ca_file, previous or {}))
     without_versions = unversioned(config, manifest["discovered"])
@@ -261,7 +279,16 @@ def restorable_buckets(config: Json, ca_file: str, manifest: Json, only: str) ->
     return there, unnamed
 
 
-def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, only: str) -> None:
+@contextlib.contextmanager
+def staged(
+    config: Json,
+    ca_file: str,
+    home: pathlib.Path,
+    revived: Revived,
+    login: Json,
+    only: str,
+) -> t.Iterator[t.Callable[[], list[str]]]:
+    """The objects wait in files, since S3 cannot rename. The exchange copies only those that differ."""
     manifest = read(home / "manifest.json") or {}
     there, unnamed = restorable_buckets(config, ca_file, manifest, only)
     target = {**reach(config, ca_file)[0], **login}
@@ -273,6 +300,8 @@ def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Reviv
     if manifest.get("indexed"):
         with contextlib.ExitStack() as stack:
             fitting_copies(stack, target, server, home, buckets)
+    # What was written while this waited is in the safety copy.
+    yield lambda: bring({**config, "began": time.time()}, ca_file, home, revived, login, only)
 
 
 def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:

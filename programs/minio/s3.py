@@ -137,9 +137,9 @@ class Client:
     def read(self, request: Request) -> bytes:
         return self.send(request, lambda answer: answer.read())
 
-    def versions(self, bucket: str) -> t.Iterator[Version]:
+    def versions(self, bucket: str, prefix: str = "") -> t.Iterator[Version]:
         """In a bucket without versioning, each object has one."""
-        query = {"versions": "", "encoding-type": "url"}
+        query = {"versions": "", "encoding-type": "url", **({"prefix": prefix} if prefix else {})}
         while True:
             page = ElementTree.fromstring(self.read(Request("GET", bucket, query)))
             yield from (version_of(entry) for entry in page if entry.tag.endswith(("}Version", "}DeleteMarker")))

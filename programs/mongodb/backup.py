@@ -15,10 +15,12 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import functools
 import hashlib
 import json
 import os
 import pathlib
+import re
 import shutil
 import time
 import typing as t
@@ -26,6 +28,7 @@ import typing as t
 import pymongo
 from bson.timestamp import Timestamp
 
+from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.parallel import repeated
 from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, order
@@ -39,11 +42,16 @@ from .copying import RAW
 from .files import documents, position
 from .restore import SYSTEM, revive
 
-__all__ = ["bring", "check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "tidy"]
+__all__ = ["check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "staged", "tidy"]
 
 # After these the oplog cannot be replayed from an earlier base (https://docs.percona.com/percona-backup-mongodb/features/known-limitations.html).
 BREAKING = {"renameCollection", "importCollection"}
 FEATURES = "admin.system.version"  # written to where another feature compatibility version is set, which a replay cannot do
+# The note in the oplog with which a restore begins its exchange. The set ends there, and a new base follows.
+RESTORE = "platform restore"
+# The documents that a restore loads beside the live ones. No replay needs them, since none passes the exchange.
+STAGED = {"$regex": rf"^[^.]+\.{re.escape(copying.STAGING)}"}
+NOT_STAGED = {"$nor": [{"op": "i", "ns": STAGED}, {"o.applyOps.ns": STAGED}]}
 FOLLOW = 3.0  # seconds between two reads of the oplog during a dump or a restore
 LOGIN = pathlib.Path("/run/platform-backup-login.yml")  # in memory, and gone with the next start of the host at the latest
 # Any second of a set can be restored, not only its end.
@@ -172,14 +180,31 @@ def leave_set(home: pathlib.Path) -> None:
     coming(home).with_suffix(".json").unlink(missing_ok=True)
 
 
+def is_exchange(entry: t.Mapping[str, t.Any]) -> bool:
+    """Whether a restore begins to change live data there. That of an earlier version has written no note."""
+    if entry["op"] == "n":
+        return bool(entry["o"].get("msg") == RESTORE)
+    renamed = entry["o"].get("renameCollection", "") if entry["op"] == "c" else ""
+    return bool(renamed.partition(".")[2].startswith(copying.STAGING))
+
+
+def has_ended(slices: list[Json]) -> bool:
+    return bool(slices) and slices[-1]["breaking"] == RESTORE
+
+
 def new_slice(member: pymongo.MongoClient[t.Any], home: pathlib.Path, after: tuple[int, int], until: tuple[int, int]) -> list[Json]:
-    """Write the entries behind `after` up to `until`; no slice where there is nothing. Raises CHAIN_BROKEN where the oplog does not go on from there."""
+    """Write the entries behind `after` up to `until`; no slice where there is nothing. Raises CHAIN_BROKEN where the oplog does not go on from there.
+
+    The slice ends early at the exchange of a restore.
+    """
     if until <= after:
         return []
     oplog = member["local"].get_collection("oplog.rs", codec_options=RAW)
     name, entries, breaking, digest = f"slices/{until[0]:010d}-{until[1]:06d}.bson", 0, "", hashlib.sha256()
     (home / "slices").mkdir(exist_ok=True)
-    with contextlib.closing(oplog.find({"ts": {"$gte": Timestamp(*after), "$lte": Timestamp(*until)}}, sort=[("$natural", 1)])) as found:
+    wanted: Json = {"ts": {"$gte": Timestamp(*after), "$lte": Timestamp(*until)}}
+    wanted["$or"] = [{"ts": Timestamp(*after)}, NOT_STAGED]
+    with contextlib.closing(oplog.find(wanted, sort=[("$natural", 1)])) as found:
         if position(next(found, {"ts": (0, 0)})["ts"]) != after:
             raise Failure(
                 "CHAIN_BROKEN",
@@ -188,6 +213,9 @@ def new_slice(member: pymongo.MongoClient[t.Any], home: pathlib.Path, after: tup
             )
         with open(home / f"{name}.new", "wb") as stream:
             for entry in found:
+                if is_exchange(entry):
+                    until, breaking = position(entry["ts"]), RESTORE
+                    break
                 if entry["op"] == "n":
                     continue
                 if entry["op"] == "c" and BREAKING & set(entry["o"]):
@@ -211,15 +239,30 @@ def clock(config: Json, ca_file: str) -> float:
         return float(cluster.admin.command("hello")["localTime"].replace(tzinfo=datetime.UTC).timestamp())
 
 
-def present(config: Json, ca_file: str) -> float:
-    """A replay ends at a whole second, so this waits until the oplog has begun the next one."""
+@contextlib.contextmanager
+def marking(config: Json, ca_file: str) -> t.Iterator[t.Callable[[], tuple[float, t.Sequence[int]]]]:
+    def present() -> tuple[float, t.Sequence[int]]:
+        answer = cluster.admin.command("appendOplogNote", data={"msg": "recovery point"}, writeConcern={"w": 1})
+        second, ordinal = position(answer["operationTime"])
+        # A backup that ends within this second may end before the position.
+        return second + 1, (second, ordinal)
+
+    with connect(config, ca_file) as cluster:
+        cluster.admin.command("ping")
+        yield present
+
+
+def pass_second(config: Json, ca_file: str) -> None:
+    """Waits until a backup would have an entry of a later second than the present one."""
     seconds: list[int] = []
     with connect(config, ca_file) as cluster:
         for _attempt in range(30):
             answer = cluster.admin.command("appendOplogNote", data={"msg": "recovery point"}, writeConcern={"w": 1})
             seconds.append(answer["operationTime"].time)
             if seconds[-1] > seconds[0]:
-                return seconds[-1]
+                with connect(config, ca_file, source(config, ca_file)) as member:
+                    settled(member, position(answer["operationTime"]))
+                return
             time.sleep(0.1)
     raise Failure("CLOCK", f"A clock was ahead, and the oplog stays at {iso(seconds[0])}.")
 
@@ -278,7 +321,7 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
     with connect(config, ca_file, source(config, ca_file, end_of(bases, slices) if bases else None)) as member:
 
         def read_oplog() -> None:
-            if bases:
+            if bases and not has_ended(slices):
                 slices.extend(new_slice(member, home, end_of(bases, slices), committed(member)))
 
         try:
@@ -288,6 +331,9 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
                 raise
             bases, slices = [], []
             notes.append(str(exc))
+        if has_ended(slices):
+            bases, slices, reached = [], [], None
+            notes.append("A restore has replaced data, so the backups begin again with a full dump.")
         version, made = member.server_info()["version"], read(coming(home).with_suffix(".json")) or {}
         due = bool(bases) and is_due(bases, slices, config["base_hours"], now, version)
         if due and is_ready(coming(home)) and position(bases[-1]["to"]) < position(made["to"]) <= end_of(bases, slices):
@@ -325,7 +371,7 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
 def extend(config: Json, ca_file: str, home: pathlib.Path) -> None:
     """Add the newest entries of the oplog to the set, without a snapshot. The caller holds the set's lock."""
     manifest = read(home / "manifest.json")
-    if manifest:
+    if manifest and not has_ended(manifest["slices"]):
         end = end_of(manifest["bases"], manifest["slices"])
         with connect(config, ca_file, source(config, ca_file, end)) as member:
             manifest["slices"] += new_slice(member, home, end, committed(member))
@@ -349,7 +395,7 @@ def settled(member: pymongo.MongoClient[t.Any], least: tuple[int, int], patience
     while (now := committed(member)) < least:
         if time.monotonic() - begin > patience:
             raise Failure("NOT_COMMITTED", f"For {patience:.0f} s no majority has had what the dump holds. Is a member of the set away?")
-        time.sleep(0.5)
+        time.sleep(0.1)
     return now
 
 
@@ -398,48 +444,74 @@ def fitting_parts(
     only: str,
 ) -> list[copying.Part]:
     """Reduce the restored server to what `only` names. Raises Failure if it lacks that, or a disk has no room."""
-    chosen = copying.select_databases(server, names_in(only)) if config.get("exact") else copying.select(server, only)
+    exact, may_lack = config.get("exact"), bool(config.get("removes"))
+    chosen = copying.select_databases(server, names_in(only)) if exact else copying.select(server, only, may_lack)
     needed = copying.measure(server, chosen)
     copying.drop_staged(cluster)
     if lack := lack_of_space(config, ca_file, needed.disk):
         advice = "Free space, or restore fewer collections at a time with restore_only."
         raise Failure("NO_ROOM", f"MongoDB was not changed: {'; '.join(lack)}. {advice}")
-    copying.make_room(home, needed.data * (1 if config["recovery"] else 2))  # the export and its oplog
+    copying.make_room(home, needed.data)
     return chosen
 
 
-def check_target(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
-    server: copying.Client = pymongo.MongoClient(revived.address, password=revived.password)
-    with server, connect({**config, **login}, ca_file) as cluster:
-        fitting_parts(config, ca_file, home, server, cluster, only)
+def load(config: Json, home: pathlib.Path, target: copying.Target, chosen: list[copying.Part], kind: str) -> None:
+    with repeated(lambda: copying.lower_quorum(target.server), FOLLOW, pymongo.errors.PyMongoError):
+        copying.load(config["image"], home, target, chosen, kind)
 
 
-def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
-    """Replace the platform's collections: all, or those that `only` names (database.collection, with commas between)."""
-    uri = f"mongodb://{login['username']}@{','.join(config['members'])}/?replicaSet={config['replica_set']}&tls=true&tlsCAFile=/ca.crt&authSource=admin"
-    exact = names_in(only) if config.get("exact") else []
+def bring(
+    config: Json,
+    ca_file: str,
+    home: pathlib.Path,
+    target: copying.Target,
+    chosen: list[copying.Part],
+    only: str,
+) -> None:
+    """Ends the set, and gives the staged collections their names. The caller holds the set's lock."""
+    target.server.admin.command("appendOplogNote", data={"msg": RESTORE}, writeConcern={"w": "majority"})
+    # The set then has all that was written before. The next backup reports one that cannot be continued.
+    with contextlib.suppress(Failure, pymongo.errors.PyMongoError):
+        if not config["recovery"]:
+            extend(config, ca_file, config["lock"].with_suffix(""))
+    load(config, home, target, chosen, "timeseries")
+    if config.get("removes"):
+        copying.drop_others(target.server, names_in(only), chosen)
+    copying.exchange(target.server, chosen)
+
+
+@contextlib.contextmanager
+def staged(
+    config: Json,
+    ca_file: str,
+    home: pathlib.Path,
+    revived: Revived,
+    login: Json,
+    only: str,
+) -> t.Iterator[t.Callable[[], None]]:
+    """Loads all collections under temporary names, or those that `only` names."""
+    options = f"replicaSet={config['replica_set']}&tls=true&tlsCAFile=/ca.crt&authSource=admin"
+    uri = f"mongodb://{login['username']}@{','.join(config['members'])}/?{options}"
 
     def read_oplog() -> None:
         # The copy itself goes through the oplog, and would push out what clients write meanwhile.
-        if not config["recovery"]:
-            extend(config, ca_file, config["lock"].with_suffix(""))
+        with locked(config["lock"], wait=False) as is_free:
+            if is_free and not config["recovery"]:
+                extend(config, ca_file, config["lock"].with_suffix(""))
 
     server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(revived.address, password=revived.password)
-    with server, connect({**config, **login}, ca_file) as cluster:
+    with connect({**config, **login}, ca_file) as cluster:
         # The login is not stored beside the data, where it would outlast a kill.
         target = copying.Target(cluster, uri, login["password"], LOGIN, "host", {ca_file: "/ca.crt:ro"})
-        with following(read_oplog):
-            chosen = fitting_parts(config, ca_file, home, server, cluster, only)
-            copying.export(config["image"], home, server, revived, chosen)
-            try:
-                with repeated(lambda: copying.lower_quorum(cluster), FOLLOW, pymongo.errors.PyMongoError):
-                    copying.load(config["image"], home, target, chosen)
-            except Failure:
-                with contextlib.suppress(pymongo.errors.PyMongoError):
-                    copying.drop_staged(cluster)
-                raise
-        copying.drop_others(cluster, exact, chosen)
-        copying.exchange(cluster, chosen)
+        try:
+            with server, following(read_oplog):
+                chosen = fitting_parts(config, ca_file, home, server, cluster, only)
+                copying.export(config["image"], home, server, revived, chosen)
+                load(config, home, target, chosen, "collection")
+            yield functools.partial(bring, config, ca_file, home, target, chosen, only)
+        finally:
+            with contextlib.suppress(pymongo.errors.PyMongoError):
+                copying.drop_staged(cluster)
 
 
 def shrink_cache(config: Json, ca_file: str, server: pymongo.MongoClient[t.Any]) -> None:
@@ -468,6 +540,7 @@ def dry_run(scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, re
         copying.export(config["image"], home, server, revived, chosen)
         copying.drop_staged(administrator)
         shrink_cache(config, ca_file, server)
-        copying.load(config["image"], home, target, chosen)
+        copying.load(config["image"], home, target, chosen, "collection")
+        copying.load(config["image"], home, target, chosen, "timeseries")
         copying.exchange(administrator, chosen)
     return lack_of_space(config, ca_file, needed.disk)

@@ -90,12 +90,12 @@ def drop_staged(server: Client) -> None:
     drop(server, [part for part in parts_of(server) if part.name.startswith(STAGING)])
 
 
-def select(source: Client, only: str) -> list[Part]:
+def select(source: Client, only: str, may_lack: bool = False) -> list[Part]:
     """Reduce the restored server to the parts that `only` names. Raises Failure."""
     drop_staged(source)
     parts, names = parts_of(source), set(names_in(only))
     missing = names - {part.namespace for part in parts}
-    if missing or not parts:
+    if (missing or not parts) and not may_lack:
         raise Failure("NOT_THERE", f"The backup has no collection {', '.join(sorted(missing))}.")
     wanted = names or {part.namespace for part in parts}
     drop(source, [part for part in parts if part.namespace not in wanted])
@@ -109,10 +109,10 @@ def select_databases(source: Client, databases: t.Container[str]) -> list[Part]:
     return parts_of(source)
 
 
-def drop_others(server: Client, databases: t.Container[str], parts: list[Part]) -> None:
-    """Remove from these databases what the backup lacks."""
+def drop_others(server: Client, names: t.Collection[str], parts: list[Part]) -> None:
+    """Remove what the backup lacks: of the databases or collections with these names, or without names of all."""
     wanted = {(part.database, name) for part in parts for name in (part.name, part.staged)}
-    present = [part for part in parts_of(server) if part.database in databases]
+    present = [part for part in parts_of(server) if not names or part.database in names or part.namespace in names]
     drop(server, [part for part in present if (part.database, part.name) not in wanted])
 
 
@@ -150,20 +150,22 @@ def literal(namespace: str) -> str:
     return re.sub(r"[\\*]", r"\\\g<0>", namespace)
 
 
-def load(image: str, home: pathlib.Path, target: Target, parts: list[Part]) -> None:
-    """The long step. Only its end changes what clients see, and only for time series."""
-    staged = {f"{literal(part.database)}.{STAGING}*" for part in parts if part.kind == "collection"}
-    series = {literal(part.namespace) for part in parts if part.kind == "timeseries"}
+def load(image: str, home: pathlib.Path, target: Target, parts: list[Part], kind: str) -> None:
+    """Load the parts of one kind. Clients see no change for collections, but time series are replaced in place."""
+    patterns = set()
+    for part in [part for part in parts if part.kind == kind]:
+        patterns.add(f"{literal(part.database)}.{STAGING}*" if kind == "collection" else literal(part.namespace))
+    if not patterns:
+        return
     with secret_file(target.login_file, json.dumps({"uri": target.uri, "password": target.password})) as secret:
         mounts = {str(home): "/set", str(secret): "/secret.yml:ro", **target.mounts}
-        for patterns in filter(None, (staged, series)):
-            command = ["mongorestore", "--config=/secret.yml", "--dir=/set/final", "--drop", "--stopOnError", UNCHECKED]
-            command += [f"--nsInclude={pattern}" for pattern in sorted(patterns)]
-            try:
-                client("mongorestore", image, command, mounts, target.network)
-            except Failure:
-                # A server with a small cache refuses large documents that arrive at the same time.
-                load_slowly(image, [*command, "--numParallelCollections=1"], mounts, target, patterns is staged)
+        command = ["mongorestore", "--config=/secret.yml", "--dir=/set/final", "--drop", "--stopOnError", UNCHECKED]
+        command += [f"--nsInclude={pattern}" for pattern in sorted(patterns)]
+        try:
+            client("mongorestore", image, command, mounts, target.network)
+        except Failure:
+            # A server with a small cache refuses large documents that arrive at the same time.
+            load_slowly(image, [*command, "--numParallelCollections=1"], mounts, target, kind == "collection")
 
 
 def load_slowly(image: str, command: list[str], mounts: t.Mapping[str, str], target: Target, has_ids: bool) -> None:

@@ -44,11 +44,11 @@ class Changes:
             self.replaced |= {f"{database}.{command[verb]}" for verb in ("drop", "convertToCapped") if verb in command}
 
 
-def changes(entries: t.Iterable[t.Mapping[str, t.Any]], moment: float | None) -> Changes:
-    """Of the entries before `moment` (seconds since the epoch)."""
+def changes(entries: t.Iterable[t.Mapping[str, t.Any]], moment: float | None, ordinal: int = 0) -> Changes:
+    """Of the entries before `moment` (seconds since the epoch), and before that ordinal within its second."""
     found = Changes()
     for entry in entries:
-        if moment is not None and entry["ts"].time >= int(moment):
+        if moment is not None and (entry["ts"].time, entry["ts"].inc) >= (int(moment), ordinal):
             break
         found.add(entry)
     return found

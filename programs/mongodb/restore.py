@@ -37,9 +37,12 @@ def damaged_files(home: pathlib.Path, base: Json) -> dict[str, str]:
     return found
 
 
-def parts(manifest: Json, moment: float | None) -> tuple[Json, list[Json]]:
-    """The newest base before the moment, and the slices that reach beyond it."""
-    base = [base for base in manifest["bases"] if moment is None or base["to"][0] < moment][-1]
+def parts(manifest: Json, moment: float | None, ordinal: int = 0) -> tuple[Json, list[Json]]:
+    """The newest base before the moment, and the slices that reach beyond it. Raises Failure."""
+    bases = [base for base in manifest["bases"] if moment is None or position(base["to"]) < (moment, ordinal)]
+    if not bases:
+        raise Failure("OUT_OF_REACH", "The backup of MongoDB begins after that moment.")
+    base = bases[-1]
     return base, [piece for piece in manifest["slices"] if position(piece["to"]) > position(base["to"])]
 
 
@@ -82,17 +85,16 @@ def skip_documents(home: pathlib.Path, base: Json, changes: counts.Changes, dama
     skipped = (staged - changes.renamed) | set(damaged)
     for name in skipped & files.keys():
         write(folder / f"{files[name]}.bson", "")
-    if skipped:
-        mongodb_replay.leave_out(home / "replay.bson", skipped)
+    if skipped or changes.renamed:
+        mongodb_replay.rewrite(home / "replay.bson", skipped)
     return skipped
 
 
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
     """A server of its own that holds the set as it was just before `moment` (seconds since the epoch), or at the set's end."""
     uri, server = start_server(scratch, config)
-    if manifest.get("end_only"):
-        moment = None
-    base, slices = parts(manifest, moment)
+    moment, ordinal = config.get("position") or (None if manifest.get("end_only") else moment, 0)
+    base, slices = parts(manifest, moment, ordinal)
     folder = home / base["name"]
     unreadable = {counts.described(folder, file)[0]: why for file, why in damaged_files(home, base).items()}
     unused: list[str] = []
@@ -105,9 +107,9 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     (folder / "oplog.bson").unlink()  # mongorestore takes one of them only
     with open(home / "replay.bson", "rb") as replay:
         logged = bson.decode_file_iter(replay, RAW)
-        changes = counts.changes(logged, moment)
+        changes = counts.changes(logged, moment, ordinal)
     skipped = skip_documents(home, base, changes, unreadable)
-    limit = [f"--oplogLimit={int(moment)}:0"] if moment is not None else []
+    limit = [f"--oplogLimit={int(moment)}:{ordinal}"] if moment is not None else []
     command = ["mongorestore", "--config=/secret.yml", f"--dir=/set/{base['name']}", "--oplogReplay", "--oplogFile=/set/replay.bson", *limit, UNCHECKED]
     # Beside the data: a drill's service may write nowhere else.
     with secret_file(home.with_name("mongorestore.yml"), json.dumps({"uri": uri, "password": scratch.password})) as secret:
@@ -120,6 +122,7 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     # Even if the damage is accepted, an emptied collection must not replace a live one.
     emptied = set(map(counts.visible, unreadable))
     copying.drop(server, [part for part in copying.parts_of(server) if part.namespace in emptied])
+    copying.drop_staged(server)
     moved = [why for name, why in unreadable.items() if name in changes.renamed]
     entries = [entry["entry"] for entry in server[ledger.DATABASE][ledger.COLLECTION].find()]
     return Revived(uri, moved, entries, scratch.password, damaged=damaged, repaired=tuple(unused))

@@ -9,7 +9,7 @@ import socket
 import ssl
 import typing as t
 
-from ..backup_base.settings import Failure, Json, Problem, size
+from ..backup_base.settings import Failure, Json, Problem
 from .agent.transfer import Stream, hear, say, send
 
 CLIENT = "/etc/platform-backup/neo4j"  # this host's certificate, and the settings of neo4j-admin
@@ -42,14 +42,18 @@ def asked(config: Json, ca_file: str, request: Json) -> t.Iterator[tuple[Stream,
     raise Failure("GONE", f"platform-neo4j.socket answers on no member of Neo4j. {'; '.join(problems)}")
 
 
-def check(config: Json, ca_file: str, folder: pathlib.Path, login: Json) -> None:
-    """Raises Failure unless a member accepts the login, and has room for the graph in this directory."""
-    with asked(config, ca_file, {"do": "check", "password": login["password"], "bytes": size(folder)}):
-        pass
+@contextlib.contextmanager
+def staged(config: Json, ca_file: str, folder: pathlib.Path, login: Json) -> t.Iterator[t.Callable[[], None]]:
+    """Sends the graph in this directory to a member. The function returns once it answers there. Raises Failure."""
 
+    def exchange() -> None:
+        try:
+            say(stream, {})
+            hear(stream)
+        except Problem as exc:
+            raise Failure(exc.code, exc.message) from exc
 
-def replace(config: Json, ca_file: str, folder: pathlib.Path, login: Json) -> None:
-    """Have a member put the graph in this directory into place. Returns once it answers there. Raises Failure."""
-    with asked(config, ca_file, {"do": "restore", "password": login["password"]}) as (stream, _ready):
+    with asked(config, ca_file, {"do": "stage", "password": login["password"]}) as (stream, _ready):
         send(stream, folder)
         hear(stream)
+        yield exchange

@@ -7,17 +7,20 @@ A set holds them in data/, laid out as in a server's data directory. A restore f
 from __future__ import annotations
 
 import concurrent.futures
+import contextlib
 import http.client
 import pathlib
 import shutil
 import socket
+import typing as t
 
 from ..backup_base.containers import Revived, Scratch, client, wait
+from ..backup_base.meeting import Cut
 from ..backup_base.settings import Failure, Json, Problem
 from . import backup
 from . import client as neo4j_member
 from .agent import cypher, replace
-from .agent.transfer import PARTS, listing, receive, remove_others, send
+from .agent.transfer import PARTS, hear, listing, receive, remove_others, say, send
 
 DATA = "data"
 PATIENCE = 7200.0  # seconds for a recovery
@@ -33,9 +36,14 @@ def clock(config: Json, ca_file: str) -> float:
 
 def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | None, _now: float) -> Json:
     """`transaction` is the last one that was committed before the copy began."""
-    with neo4j_member.asked(config, ca_file, {"do": "copy"}) as (stream, answer):
+    cut = Cut.of(config)
+    with neo4j_member.asked(config, ca_file, {"do": "copy", "waits": bool(cut.meeting)}) as (stream, answer):
+        if answer.get("waits"):
+            with cut.taken():
+                say(stream, {})
+                answer = hear(stream)
         files = {name: size for name, (size, _stamp) in receive(stream, home / DATA).items()}
-    moment = int(answer["moment"])
+    moment = round(answer["moment"], 3) if cut.meeting else int(answer["moment"])
     found = {"files": files, "transaction": int(answer["transaction"]), "pause": float(answer["pause"])}
     return {**found, "replaced": answer.get("replaced", []), "image": config["image"], "from": moment, "to": moment}
 
@@ -121,14 +129,23 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     return Revived(address, wrong, [], scratch.password, (content + reached,))
 
 
-def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> None:
-    neo4j_member.check(config, ca_file, home / DATA, login)
+@contextlib.contextmanager
+def staged(
+    config: Json,
+    ca_file: str,
+    home: pathlib.Path,
+    _revived: Revived,
+    login: Json,
+    _only: str,
+) -> t.Iterator[t.Callable[[], list[str]]]:
+    """The exchange replaces the whole graph by the recovered one. The member restarts."""
 
+    def bring() -> list[str]:
+        exchange()
+        return ["the replaced graph stays in data/.backup/replaced on the member until the next backup has succeeded"]
 
-def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> list[str]:
-    """Replace the whole graph by the recovered one. The member restarts."""
-    neo4j_member.replace(config, ca_file, home / DATA, login)
-    return ["the replaced graph stays in data/.backup/replaced on the member until the next backup has succeeded"]
+    with neo4j_member.staged(config, ca_file, home / DATA, login) as exchange:
+        yield bring
 
 
 def transfer(source: pathlib.Path, target: pathlib.Path) -> None:

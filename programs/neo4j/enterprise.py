@@ -153,10 +153,13 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     return Revived(address, wrong, [])
 
 
-def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> None:
-    neo4j_member.check(config, ca_file, home / "seed", login)
-
-
-def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, _only: str) -> None:
-    """Replace the database `neo4j` of the cluster by the aggregated artifact."""
-    neo4j_member.replace(config, ca_file, home / "seed", login)
+def staged(
+    config: Json,
+    ca_file: str,
+    home: pathlib.Path,
+    _revived: Revived,
+    login: Json,
+    _only: str,
+) -> t.ContextManager[t.Callable[[], None]]:
+    """The exchange replaces the database `neo4j` of the cluster by the aggregated artifact."""
+    return neo4j_member.staged(config, ca_file, home / "seed", login)

@@ -7,6 +7,7 @@ that the snapshots reach every moment. If the log cannot be continued, the set b
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import pathlib
 import re
@@ -21,13 +22,12 @@ from ..backup_base import ledger, order
 from ..backup_base.settings import Failure, Json, demand_space, read, size
 from . import collector, wal
 from .client import DATABASES, TIMEOUT, Endpoint, Server, primary, run, space_of
-from .replace import after_backup, bring, check_target, dry_run
+from .replace import after_backup, dry_run, staged
 from .restore import major_in, revive
 from .spool import Chain, Spool, take
 from .target import Reader
 
-__all__ = ["after_backup", "bring", "check", "check_target", "clock", "collect", "collect_rest", "dry_run", "enter"]
-__all__ += ["revive", "tidy"]
+__all__ = ["after_backup", "check", "clock", "collect", "collect_rest", "dry_run", "enter", "revive", "staged", "tidy"]
 
 BACKS_UP_DURING_RESTORE = True
 REPLAYS = True
@@ -50,9 +50,9 @@ def clock(config: Json, ca_file: str) -> float:
         return time_of(server)
 
 
-def present(config: Json, ca_file: str) -> float:
-    """Commits are dated to the microsecond."""
-    return clock(config, ca_file)
+def pass_second(config: Json, ca_file: str) -> None:
+    """A backup writes a mark of its own, so only the time has to pass."""
+    time.sleep(1 - clock(config, ca_file) % 1)
 
 
 def enter(config: Json, ca_file: str, number: int, entry: str, oldest: int) -> None:
@@ -94,9 +94,23 @@ class Mark(t.NamedTuple):
     position: int
 
 
+def present(server: Server) -> Mark:
+    return Mark(time_of(server), wal.position(server.value("SELECT pg_current_wal_insert_lsn()::text")))
+
+
+@contextlib.contextmanager
+def marking(config: Json, ca_file: str) -> t.Iterator[t.Callable[[], tuple[float, t.Sequence[int]]]]:
+    def marked() -> tuple[float, t.Sequence[int]]:
+        found = present(server)
+        return found.time, (found.position,)
+
+    with primary(config, ca_file) as server:
+        yield marked
+
+
 def mark(server: Server) -> tuple[Mark, int]:
     """A mark, and the position after a commit that follows it. A recovery knows its end only by a later record."""
-    moment = Mark(time_of(server), wal.position(server.value("SELECT pg_current_wal_insert_lsn()::text")))
+    moment = present(server)
     upsert = "INSERT INTO marks VALUES (1, now()) ON CONFLICT (id) DO UPDATE SET made = excluded.made"
     server.rows(f"SET synchronous_commit = local; SET client_min_messages = warning; {TABLES}; {upsert}")
     return moment, wal.position(server.value("SELECT pg_current_wal_flush_lsn()::text"))

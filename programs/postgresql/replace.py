@@ -21,6 +21,7 @@ from .restore import UID, Copy, server_options
 LEFTOVERS = "-(restoring|replaced)$"
 RESTORE_PORT = 5433
 WAL_SIZE = 2**30  # max_wal_size, by which a load can grow a server's log
+Exchange = t.Callable[[], list[str]]
 
 
 @dataclasses.dataclass(frozen=True)
@@ -122,33 +123,27 @@ def situation_of(config: Json, ca_file: str, copy: Copy, only: str) -> tuple[Sit
         return situation, Endpoint.of(server.address, config, ca_file), databases
 
 
-def check_target(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
-    copy: Copy = revived.detail
-    config = {**config, **login}
-    situation, _live, databases = situation_of(config, ca_file, copy, only)
-    if why_logical(situation):
-        check_databases(config, ca_file, copy, databases, names_in(only) or list(databases))
-    else:
-        demand_room(members_of(config, ca_file), size(copy.home / copy.base))
-
-
-def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
-    """Replace the databases that `only` names, or all that the backup has. Others stay, and so do users and their passwords."""
+@contextlib.contextmanager
+def staged(
+    config: Json,
+    ca_file: str,
+    _home: pathlib.Path,
+    revived: Revived,
+    login: Json,
+    only: str,
+) -> t.Iterator[Exchange]:
+    """Stages the databases that `only` names, or all that the backup has. Others stay, and so do the users."""
     copy: Copy = revived.detail
     config = {**config, **login}
     situation, live, databases = situation_of(config, ca_file, copy, only)
     if reason := why_logical(situation):
         names = names_in(only) or list(databases)
         check_databases(config, ca_file, copy, databases, names)
-        kept = replace_databases(config, copy, live, names)
-        return [f"restored by pg_dump, because {reason}", *(f"the database {name} is kept until the next backup has succeeded" for name in kept)]
-    notes = [] if copy.architecture else physical.rebuild_trigram_indexes(copy)
-    number = replace_cluster(config, copy, live, situation.newer)
-    return [
-        f"restored physically, as PostgreSQL {copy.major}",
-        f"each member keeps data/server/replaced-{number} until the next backup has succeeded",
-        *notes,
-    ]
+        staging = staged_databases(config, copy, live, names, reason)
+    else:
+        staging = staged_cluster(config, copy, live, situation.newer)
+    with staging as exchange:
+        yield exchange
 
 
 def check_databases(config: Json, ca_file: str, copy: Copy, databases: t.Mapping[str, int], names: t.Sequence[str]) -> None:
@@ -161,34 +156,53 @@ def check_databases(config: Json, ca_file: str, copy: Copy, databases: t.Mapping
     demand_space(copy.home, needed, "The write-ahead log of the restore")
 
 
-def replace_databases(config: Json, copy: Copy, live: Endpoint, names: t.Sequence[str]) -> list[str]:
+@contextlib.contextmanager
+def staged_databases(
+    config: Json,
+    copy: Copy,
+    live: Endpoint,
+    names: t.Sequence[str],
+    reason: str,
+) -> t.Iterator[Exchange]:
+    def exchange() -> list[str]:
+        with locked(config["lock"]):
+            kept = logical.exchange(live, names)
+        notes = [f"the database {name} is kept until the next backup has succeeded" for name in kept]
+        return [f"restored by pg_dump, because {reason}", *notes]
+
     try:
         for name in names:
             logical.stage(copy, config["image"], live, name)
-        with locked(config["lock"]):
-            return logical.exchange(live, names)
+        yield exchange
     finally:
         with contextlib.suppress(Failure), live.connect() as server:
             logical.drop_databases(server, "-restoring$")
 
 
-def replace_cluster(config: Json, copy: Copy, live: Endpoint, newer: t.Sequence[str]) -> int:
+@contextlib.contextmanager
+def staged_cluster(config: Json, copy: Copy, live: Endpoint, newer: t.Sequence[str]) -> t.Iterator[Exchange]:
     members, number = members_of(config, live.ca_file), int(time.time())
+    notes = [] if copy.architecture else physical.rebuild_trigram_indexes(copy)
+    receivers: list[physical.Receiver] = []
+
+    def exchange() -> list[str]:
+        with locked(config["lock"]):
+            physical.commit(receivers)
+            physical.wait_for_members(config, live.ca_file, number)
+        kept = f"each member keeps data/server/replaced-{number} until the next backup has succeeded"
+        return [f"restored physically, as PostgreSQL {copy.major}", kept, *notes]
+
     physical.adopt_users(copy, live)
     for name in newer:
         logical.transfer(copy, config["image"], live, copy.endpoint, name)
     system = physical.shut_down(copy, live)
     demand_room(members, size(copy.home / copy.base))
     with contextlib.ExitStack() as stack:
-        receivers = []
         for member in members:
             receivers.append(physical.Receiver(member, config.get("restore_port", RESTORE_PORT), number, system))
             stack.callback(receivers[-1].close)
         physical.send(copy, receivers)
-        with locked(config["lock"]):
-            physical.commit(receivers)
-            physical.wait_for_members(config, live.ca_file, number)
-    return number
+        yield exchange
 
 
 def empty_server(config: Json, copy: Copy, major: int) -> Endpoint:

@@ -16,7 +16,7 @@ from ..backup_base import ledger
 from ..backup_base.containers import Revived, Scratch, client, docker, wait
 from ..backup_base.settings import Failure, Json, demand_space, write
 from .client import DATABASES, NEUTRAL, Endpoint, programs_of, quoted
-from .target import Reader, target_of
+from .target import Reader, before, target_of
 
 UID = 10050  # the image's user; the server refuses to run as root
 RECOVERY_TIMEOUT = 24 * 3600.0
@@ -108,7 +108,8 @@ def start(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, mo
             shutil.rmtree(home / other["name"])
     # The data may have grown by as much as the log.
     demand_space(home, manifest["position"] - base["position"] + (base["bytes"] if scratch.stays else 0), "The replay of the log")
-    target = target_of(Reader(image, major, home / manifest["wal"]), manifest, base, moment)
+    reader, position = Reader(image, major, home / manifest["wal"]), config.get("position")
+    target = before(*position) if position else target_of(reader, manifest, base, moment)
     write(home / "postgresql.conf", recovery_settings(config, manifest, target))
     write(home / "pg_hba.conf", "local all postgres trust\nhost all postgres all scram-sha-256\n")
     write(home / "password.sql", f"ALTER ROLE postgres PASSWORD '{scratch.password}'")

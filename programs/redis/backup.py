@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import pathlib
 import re
 import time
@@ -13,15 +14,15 @@ from redis import Redis, RedisError
 from redis.sentinel import Sentinel
 
 from ..backup_base import ledger
-from ..backup_base.containers import Revived, Scratch, client, remove_client, wait
+from ..backup_base.containers import Revived, Scratch, client, wait
+from ..backup_base.meeting import Cut
 from ..backup_base.resources import demand_memory
-from ..backup_base.settings import Failure, Json, secret_file, write
+from ..backup_base.settings import Failure, Json, write
 from ..backup_base.space import guarded
-from . import copying
+from . import copying, dumping
 
 FILE = "dump.rdb"
 DATABASES = 1000  # as the role redis has them
-PATIENCE = 10.0  # seconds for a replica to catch up
 SLOW = 3600.0  # seconds to load a dump, or to copy one large key
 REPLAYS = False
 MERGES = True
@@ -38,28 +39,6 @@ def members(config: Json, ca_file: str) -> tuple[tuple[str, int], list[tuple[str
         return sentinel.discover_master(config["master"]), [replica for replica in sentinel.discover_slaves(config["master"]) if replica[1]]
     except RedisError as exc:
         raise Failure("NO_MASTER", f"No Sentinel of {', '.join(config['sentinels'])} names the master of {config['master']}: {exc}") from exc
-
-
-def source(config: Json, ca_file: str) -> tuple[str, int]:
-    """Whom to ask for the data: a replica that has all that its master had just now; the master itself only where there is none. Raises Failure."""
-    master, replicas = members(config, ca_file)
-    if not replicas:
-        return master
-    offset, end = connect(config, ca_file, master).info("replication")["master_repl_offset"], time.monotonic() + PATIENCE
-    while True:
-        behind = {}
-        for replica in replicas:
-            with contextlib.suppress(RedisError):
-                found = connect(config, ca_file, replica).info("replication")
-                if found.get("master_link_status") == "up":
-                    behind[replica] = offset - found["slave_repl_offset"]
-        nearest = min(behind, key=behind.__getitem__, default=master)
-        if behind.get(nearest, 1) <= 0:
-            return nearest
-        if time.monotonic() > end:
-            lag = f"the nearest is still {behind[nearest]} bytes behind" if behind else "none has its master"
-            raise Failure("BEHIND", f"For {PATIENCE:.0f} s no replica has caught up, {lag}. So as to slow none down further, the next backup tries again.")
-        time.sleep(0.5)
 
 
 def connect(config: Json, ca_file: str, address: tuple[str, int], database: int = 0, timeout: float = 10) -> Redis:
@@ -81,15 +60,19 @@ def enter(config: Json, ca_file: str, _number: int, entry: str, _oldest: int) ->
 
 
 def collect(config: Json, ca_file: str, home: pathlib.Path, _previous: Json | None, now: float) -> Json:
-    member = source(config, ca_file)
-    login = f"--tls --cacert /ca.crt --user {config['username']} --no-auth-warning"
-    call = f"REDISCLI_AUTH=$(cat /password) exec redis-cli -h {member[0]} -p {member[1]} {login} --rdb /set/{FILE}.new"
-    guard = guarded(home, "The dump of Redis", lambda: remove_client("redis-cli"))
-    with guard, secret_file(home.with_name("redis.password"), config["password"]) as secret:
-        client("redis-cli", config["image"], ["/bin/sh", "-c", call], {str(home): "/set", str(secret): "/password:ro", ca_file: "/ca.crt:ro"})
+    cut, began = Cut.of(config), time.monotonic()
+    master, replicas = members(config, ca_file)
+    first = connect(config, ca_file, master)
+    others = [connect(config, ca_file, replica) for replica in replicas]
+    with contextlib.closing(dumping.Dump(dumping.source(first, others), at_once=bool(cut.max_pause))) as dump:
+        with cut.taken():
+            dump.begin(first)
+            moment = round(now + time.monotonic() - began, 3) if cut.meeting else int(now)
+        with guarded(home, "The dump of Redis", dump.close):
+            dump.save(home / f"{FILE}.new")
     keys = examine(config, home, f"{FILE}.new")
     (home / f"{FILE}.new").replace(home / FILE)
-    return {"keys": keys, "from": int(now), "to": int(now)}
+    return {"keys": keys, "from": moment, "to": moment}
 
 
 def used_memory(dump: pathlib.Path) -> int:
@@ -174,20 +157,33 @@ def master_of(config: Json, ca_file: str, login: Json) -> copying.Server:
     return lambda number: connect({**config, **login}, ca_file, master, number, SLOW)
 
 
-def check_target(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> None:
+def bring(config: Json, ca_file: str, revived: Revived, login: Json, only: str) -> list[str]:
+    """Copy the keys of every database, all or those of the pattern `only`, to the present master."""
+    restored, target = throw_away(revived.address, revived.password), master_of(config, ca_file, login)
+    if config.get("exact"):
+        return [f"{copying.replace_databases(restored, target, list(map(int, only.split(','))))} keys were restored"]
+    count = copying.copy(restored, target, only)
+    if config.get("removes"):
+        copying.remove_others(restored, target, only)
+    return [f"{count} keys were restored"]
+
+
+@contextlib.contextmanager
+def staged(
+    config: Json,
+    ca_file: str,
+    _home: pathlib.Path,
+    revived: Revived,
+    login: Json,
+    only: str,
+) -> t.Iterator[t.Callable[[], list[str]]]:
+    """The keys wait in the temporary server, since the live one may have no memory for a second copy."""
     restored, target = throw_away(revived.address, revived.password), master_of(config, ca_file, login)
     if config.get("exact"):
         copying.select_databases(restored, target, list(map(int, only.split(","))))
     else:
         copying.demand_memory(restored, target, only)
-
-
-def bring(config: Json, ca_file: str, _home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:
-    """Copy the keys of every database, all or those of the pattern `only`, to the present master. Others that are there stay."""
-    restored, target = throw_away(revived.address, revived.password), master_of(config, ca_file, login)
-    if config.get("exact"):
-        return [f"{copying.replace_databases(restored, target, list(map(int, only.split(','))))} keys were restored"]
-    return [f"{copying.copy(restored, target, only)} keys were restored"]
+    yield functools.partial(bring, config, ca_file, revived, login, only)
 
 
 def dry_run(scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, revived: Revived) -> None:

@@ -114,6 +114,16 @@ def copy(source: Server, target: Server, pattern: str) -> int:
     return count
 
 
+def remove_others(source: Server, target: Server, pattern: str) -> None:
+    """Remove the keys of this pattern that only the target has. The ledger stays."""
+    for number in databases(target):
+        reader, writer = source(number), target(number)
+        for batch in batches(writer, pattern):
+            others = {key for key, size in zip(batch, sizes(reader, batch), strict=True) if not size}
+            if keys := others - {ledger.KEY.encode()}:
+                writer.delete(*keys)
+
+
 def select_databases(source: Server, target: Server, numbers: t.Collection[int]) -> None:
     """Reduce the restored server to these. Raises Failure if they do not fit into the target."""
     source(0).delete(ledger.KEY)

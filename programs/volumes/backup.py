@@ -11,12 +11,13 @@ import pathlib
 import shutil
 import time
 
+from ..backup_base.meeting import Cut
 from ..backup_base.settings import Failure, Json, demand_space
 from .client import Agent, HostOff
-from .restore import bring, check, check_target, dry_run, revive
+from .restore import check, dry_run, revive, staged
 from .sets import Entry, Place, destinations, entries_of, measured
 
-__all__ = ["after_backup", "bring", "check", "check_target", "clock", "collect", "dry_run", "revive", "tidy"]
+__all__ = ["after_backup", "check", "clock", "collect", "dry_run", "revive", "staged", "tidy"]
 
 REPLAYS = False
 MAY_HAVE_NO_BACKUP = True
@@ -50,6 +51,8 @@ class Collector:
         self.parts = config.get("parts", ())
         self.others: list[str] = list(set(previous["others"])) if previous and self.parts else []
         self.problems: list[str] = []
+        # The volumes that were read, and what their agents had said of them.
+        self.copied: list[tuple[Agent, Place, Json]] = []
 
     def wants(self, volume: str) -> bool:
         return not self.parts or volume in self.parts
@@ -108,15 +111,36 @@ class Collector:
         # Once for the set and once for the repository. A full disk would end the backups of the databases too.
         demand_space(self.home, 2 * (survey["bytes"] - before.bytes), f"The backup of {place}")
         agent.pull(place.volume, folder, survey, temporary_of(self.home))
+        self.copied.append((agent, place, survey))
         for path, cause in survey["failed"].items():
             self.problems.append(f"SQLITE: {path!r} in {place} could not be copied: {cause}")
         return Entry(before.time if survey["failed"] else began, survey["databases"])
+
+    def catch_up(self) -> None:
+        """Reads what has changed since the first copy. It runs no before_backup. Raises Failure."""
+        name = str(time.time_ns())
+        for agent, place, survey in self.copied:
+            if survey["databases"] or survey["has_command"]:
+                survey = agent.ask("prepare", volume=place.volume, backup=name, again=True)
+            agent.pull(place.volume, self.home / str(place), survey, temporary_of(self.home))
+
+    def join(self, cut: Cut, seconds: float) -> None:
+        """Catches up during the pause, unless that would take too long. The first copy has taken ``seconds``."""
+        if cut.max_pause and seconds > cut.max_pause / 2:
+            began = time.monotonic()
+            self.catch_up()
+            if time.monotonic() - began > cut.max_pause:
+                cut.miss()
+                return
+        with cut.taken():
+            if cut.max_pause:
+                self.catch_up()
 
 
 def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
     collector = Collector(config, home, previous)
     temporary_of(home).mkdir(0o700, exist_ok=True)
-    off = []
+    off, began = [], time.monotonic()
     for host in config["agents"]:
         try:
             collector.read_host(Agent.of(config, ca_file, host))
@@ -126,6 +150,12 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
                 off.append(host)
             else:
                 collector.problems.append(str(exc))
+    try:
+        collector.join(Cut.of(config), time.monotonic() - began)
+    except Failure as exc:
+        collector.problems.append(str(exc))
+    # The end, so that a restore to a time never has what was written after it.
+    end = time.time()
     volumes: Json = {}
     members: dict[str, float] = {}
     for place, entry in collector.entries.items():
@@ -133,8 +163,6 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
         if place.host in config["apps"].get(place.app, ()) or place in collector.hosts:
             app = config.get("members", {}).get(place.app, place.app)
             members[app] = min(entry.time, members.get(app, entry.time))
-    # The end, so that a restore to a time never has what was written after it.
-    end = time.time()
     return {
         "volumes": volumes,
         "others": collector.others,

@@ -21,6 +21,7 @@ import sys
 import tempfile
 import typing as t
 
+from ..backup_base.connections import keep_alive
 from ..backup_base.settings import Failure, Json, Problem
 from .agent import wire
 
@@ -67,8 +68,8 @@ class Agent:
             plain = socket.create_connection((address, int(port)), CONNECT_TIMEOUT)
             plain.settimeout(HANDSHAKE_TIMEOUT)
             with plain, context.wrap_socket(plain, server_hostname=address) as connection:
-                wire.keep_alive(connection)
-                connection.settimeout(QUICK_TIMEOUT if request["do"] == "list" else ANSWER_TIMEOUT)
+                keep_alive(connection)
+                connection.settimeout(QUICK_TIMEOUT if request["do"] in ("list", "pause") else ANSWER_TIMEOUT)
                 wire.send(connection, request)
                 yield connection, wire.receive(connection)
         except Problem as exc:

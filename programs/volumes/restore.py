@@ -67,7 +67,7 @@ def discard(agent: Agent, place: Place) -> None:
 
 
 @contextlib.contextmanager
-def staged(home: pathlib.Path, wanted: t.Mapping[Agent, list[Place]]) -> t.Iterator[None]:
+def sent(home: pathlib.Path, wanted: t.Mapping[Agent, list[Place]]) -> t.Iterator[None]:
     """Each volume has its restored copy beside it. Raises Failure."""
     entries = entries_of(read(home / "manifest.json"))
     with contextlib.ExitStack() as stack:
@@ -88,7 +88,7 @@ def dry_run(_scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, _
         except HostOff:
             del wanted[agent]
             notes.append(f"{agent.host} does not answer, so its volumes were not sent there")
-    with staged(home, wanted):
+    with sent(home, wanted):
         return notes
 
 
@@ -103,21 +103,26 @@ def log_in(wanted: t.Mapping[Agent, list[Place]], login: Json) -> None:
             raise exc.with_advice(f"No volume was changed. {advice}") from None
 
 
-def check_target(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, only: str) -> None:
-    """Volumes may share a disk or not, so only their copies show that all of them fit."""
-    wanted = places_by_agent(config, ca_file, home, only)
-    log_in(wanted, login)
-    with staged(home, wanted):
-        pass
-
-
-def bring(config: Json, ca_file: str, home: pathlib.Path, _revived: Revived, login: Json, only: str) -> list[str]:
+@contextlib.contextmanager
+def staged(
+    config: Json,
+    ca_file: str,
+    home: pathlib.Path,
+    _revived: Revived,
+    login: Json,
+    only: str,
+) -> t.Iterator[t.Callable[[], list[str]]]:
     """No volume is replaced before all have arrived. Those of one host are replaced together."""
-    wanted, notes = places_by_agent(config, ca_file, home, only), []
-    log_in(wanted, login)
-    with staged(home, wanted):
+    wanted = places_by_agent(config, ca_file, home, only)
+
+    def bring() -> list[str]:
+        notes = []
         for agent, places in wanted.items():
             answer = agent.ask("replace", volumes=[place.volume for place in places], password=login["password"])
             for place, kept in zip(places, answer["kept"], strict=True):
                 notes.append(f"{place} is restored. Until the next backup, {agent.host}:{kept} has what it replaced")
-    return notes
+        return notes
+
+    log_in(wanted, login)
+    with sent(home, wanted):
+        yield bring

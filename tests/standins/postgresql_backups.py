@@ -21,6 +21,7 @@ from backup_program import settings_in
 from program_names import python_path
 
 PROGRAM = os.environ.get("BACKUP_TEST_COMMIT", "")
+LOGIN = {"username": "admin", "password": servers.SECRETS["postgresql_admin_password"]}
 # Gives the containers names of their own.
 # With STOP_AT=package.module.function:N[:word], it stops before the Nth call that has this word in its arguments.
 LAUNCHER = """
@@ -85,16 +86,22 @@ def folders(platform: servers.Platform) -> set[str]:
     return {path.name.partition("-")[0] for path in platform.home.glob("*/postgresql/data/server/*")}
 
 
+def config_of(platform: servers.Platform) -> dict[str, t.Any]:
+    """What the backup host knows of the cluster."""
+    members = [f"{host}:{servers.PORTS['server']}" for host in platform.members.values()]
+    return {
+        "image": servers.IMAGE, "members": members, "port": 5432, "libraries": "", "base_hours": 24,
+        "patroni_port": servers.PORTS["patroni"], "restore_port": servers.PORTS["restore"],
+        "username": "backup", "password": servers.SECRETS["backup_postgresql_password"],
+    }  # fmt: skip
+
+
 class Backups:
     """A backup host with one repository."""
 
     def __init__(self, platform: servers.Platform, home: pathlib.Path) -> None:
         self.platform, self.home, self.set, self.commit = platform, home, home / "sets/postgresql", PROGRAM
-        self.config: dict[str, t.Any] = {
-            "image": servers.IMAGE, "members": [f"{host}:{servers.PORTS['server']}" for host in platform.members.values()], "port": 5432,
-            "patroni_port": servers.PORTS["patroni"], "restore_port": servers.PORTS["restore"], "libraries": "", "base_hours": 24,
-            "username": "backup", "password": servers.SECRETS["backup_postgresql_password"],
-        }  # fmt: skip
+        self.config = config_of(platform)
         # Further settings, and the beginning of its containers' names.
         self.more: dict[str, t.Any] = {}
         self.prefix = servers.PREFIX
@@ -108,7 +115,7 @@ class Backups:
         }  # fmt: skip
         file, logins = self.home / f"{module}.json", self.home / "logins.json"
         file.write_text(json.dumps({**settings, **self.more}), encoding="utf-8")
-        logins.write_text(json.dumps({"postgresql": {"username": "admin", "password": servers.SECRETS["postgresql_admin_password"]}}), encoding="utf-8")
+        logins.write_text(json.dumps({"postgresql": LOGIN}), encoding="utf-8")
         environment = {
             **os.environ,
             "PYTHONPATH": str(python_path(self.commit, self.home)),

@@ -65,9 +65,10 @@ def check_lost(file: HostsFile, may_go_on: bool) -> None:
 @click.command()
 @click.argument("servers", required=False)
 @click.option("--to", default="newest", metavar="TIME", help="A time in UTC. Default: newest.")
+@click.option("--together", is_flag=True, help="Return all stores to one moment. That loses up to 15 minutes more.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask.")
 @pass_project
-def recover_command(project: Project, servers: str | None, to: str, yes: bool) -> None:
+def recover_command(project: Project, servers: str | None, to: str, together: bool, yes: bool) -> None:
     """Build a lost site on empty SERVERS, and restore its data. After an interruption, run it again.
 
     It needs the project, the vault's password and the bucket with the backups. Images that were lost are built
@@ -86,6 +87,7 @@ def recover_command(project: Project, servers: str | None, to: str, yes: bool) -
     check_lost(file, may_go_on=places == list(map(place_of, before)))
     if not yes:
         source = "the newest backup" if moment == "newest" else f"the data of {moment}"
+        source = f"the last moment of all stores in {source}" if together else source
         confirm(f"This builds the site on {', '.join(places)} from {source}. The lost servers must stay off.", platform)
     if servers:
         # A server that was installed again at the same address has another key.
@@ -97,7 +99,8 @@ def recover_command(project: Project, servers: str | None, to: str, yes: bool) -
         check_lost(file, may_go_on=True)
     inventory = builds.lock_images(file.inventory, None, rebuild=False, overwrite=True)
     had_authority, advice = inventory.has_authority(), "Fix it, and run the same command again."
-    playbooks.play(project, "disaster_recovery", advice=advice, restore_confirm=platform, restore_to=moment)
+    options: dict[str, t.Any] = {"restore_confirm": platform, "restore_to": moment, "restore_together": together}
+    playbooks.play(project, "disaster_recovery", advice=advice, **options)
     click.echo("\n".join(["Recovered.", *summary.deployed(inventory, "")]))
     click.echo(
         f"Commit and push the inventory, and point your DNS names at the edge. {project.command('doctor')} checks them."

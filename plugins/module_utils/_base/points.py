@@ -22,10 +22,17 @@ class Point(t.TypedDict, total=False):
     # By store: the names of the databases, buckets or volumes, and the moment to restore by the store's clock.
     data: dict[str, list[str]]
     moments: dict[str, float]
+    # By store with a log, its own position at that moment. Format version 5 lacks these four.
+    positions: dict[str, list[int]]
+    # The stores that were not cut during the pause of the applications, any known causes, and the pause's seconds.
+    loose: list[str]
+    notes: list[str]
+    pause: float
     began: float
     time: float
     # Why it cannot be used.
     problems: list[str]
     # If a rollback has made it: the point that was restored, and the point of that rollback's first attempt.
+    # The undo of a restore has an empty `returned_to`, and no `apps`.
     returned_to: str
     undo: str

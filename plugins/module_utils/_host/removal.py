@@ -78,7 +78,7 @@ def stop_timers() -> bool:
     for name in timers:
         # A link may have outlived its unit.
         succeeds("systemctl", "stop", name)
-    demand("systemctl", "stop", "platform-backup@*.service")
+    demand("systemctl", "stop", "platform-backup@*.service", "platform-backup-together*.service")
     return bool(timers)
 
 

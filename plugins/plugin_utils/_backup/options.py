@@ -7,6 +7,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import datetime
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
@@ -19,7 +20,9 @@ class Options:
     """Each is the variable of its name with the prefix `restore_`. playbooks/restore.yml describes them."""
 
     tier: str = ""
+    app: str = ""
     to: str = ""
+    point: str = ""
     confirm: str = ""
     only: str = ""
     safety_copy: bool = True
@@ -27,6 +30,8 @@ class Options:
     online: bool = False
     check: bool = True
     json: bool = False
+    # Of disaster_recovery.yml.
+    together: bool = False
     # Set by disaster_recovery.yml, which checks the backups and holds the applications itself.
     recovers: bool = False
 
@@ -45,7 +50,18 @@ class Options:
 
     @property
     def time_arguments(self) -> list[str]:
-        return [] if self.to in ("", NEWEST) else ["--to", self.to]
+        found = [] if self.to in ("", NEWEST) else ["--to", self.to]
+        if self.point:
+            found += ["--point", self.point]
+        return [*found, "--together"] if self.together else found
+
+    @property
+    def moment(self) -> float | None:
+        """None for the newest backup. Raises ValueError."""
+        if self.to in ("", NEWEST):
+            return None
+        found = datetime.datetime.fromisoformat(self.to.replace("Z", "+00:00"))
+        return found.replace(tzinfo=found.tzinfo or datetime.UTC).timestamp()
 
     @property
     def arguments(self) -> list[str]:

@@ -11,7 +11,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import volume_backup
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import is_backing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import ROLE as APP_ROLE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.holds import with_callers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 
 # In the record of a recovery, beside the tiers: when the recovery of the whole site began.
@@ -52,6 +54,8 @@ def backups(catalog: t.Mapping[str, Entry], holds: t.Callable[[str], bool], vari
     if volume_backup.DRIVER in found:
         hosted = {entry["backup"]["data_name"]: entry for entry in catalog.values() if entry["role"] == APP_ROLE}
         found[volume_backup.DRIVER]["applications"] = {name: sorted(entry["hosts"]) for name, entry in hosted.items()}
+        stateful = [entry["name"] for entry in hosted.values() if is_backing(entry)]
+        found[volume_backup.DRIVER]["callers"] = sorted(set(with_callers(catalog, stateful)) - set(stateful))
         found[volume_backup.DRIVER]["members"] = {name: entry["name"] for name, entry in hosted.items()}
     return found
 

@@ -7,6 +7,7 @@ Private to this collection.
 from __future__ import annotations
 
 import dataclasses
+import json
 
 from .._base import failed_commands
 from .model import Values
@@ -67,6 +68,15 @@ class ProgramAnswer(Answer):
     def cause(self) -> str:
         """Why it has failed."""
         return self.message.strip() or failed_commands.explained("platform-backup", self.values)
+
+    @property
+    def document(self) -> Values | None:
+        """What it has printed in JSON, or None. Over SSH, a warning of sudo may be part of the output."""
+        _warning, brace, rest = self.output.partition("{")
+        try:
+            return None if self.failed else dict(json.JSONDecoder().raw_decode(brace + rest)[0])
+        except ValueError:
+            return None
 
     @property
     def lacks_command(self) -> bool:

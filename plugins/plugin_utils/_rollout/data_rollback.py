@@ -152,8 +152,11 @@ class DataRollback(DataWork):
         yield Together([self.pull_images(choice, host) for host in self.hosts])
         # Applications that an interrupted rollback holds have no visitors to spare.
         if self.run.succeeded() and self.stores.options.check and not was_held:
-            answer = yield from self.request("try", choice, self.name)
-            if problem := points.answer_in(answer.values).get("problem"):
+            yield self.end_drills()
+            answer, problem = yield from self.prepare(self.command_for("try", choice, self.name), point["data"])
+            if answer.failed:
+                problem = points.answer_in(answer.values).get("problem") or problem
+            if problem:
                 self.engine.problem(f"Nothing was stopped or changed. {problem}")
         if not self.run.succeeded():
             return
@@ -179,20 +182,20 @@ class DataRollback(DataWork):
                 self.engine.problem(f"Nothing was changed. {host} cannot get {image}: {cause}")
                 return
 
-    def request(self, do: str, choice: Choice, first: str, resumes: bool = False) -> Flow[Answer]:
+    def command_for(self, do: str, choice: Choice, first: str, resumes: bool = False) -> str:
         """Has the backup host work on the chosen point. What it sets aside gets the name of the ``first`` run."""
-        yield self.end_drills()
         group, sets = self.sharing[self.app], with_data.sets_now(self.reported, self.run.desired)
         aside = Point(name=self.name, apps=group["apps"], data=group["data"], sets=sets, coming={})
         # After an attempt of format version 5, only the backup host knows the first run.
         if first != self.name or not resumes:
             aside["undo"] = first
-        command = points.command(do, point=choice["point"], aside=aside, resumes=resumes)
-        return Answer((yield self.with_logins(command, choice["point"]["data"])))
+        return points.command(do, point=choice["point"], aside=aside, resumes=resumes)
 
     def return_data(self, choice: Choice, first: str, was_held: bool) -> Flow[None]:
         """Sets the newer writes aside, and restores the point."""
-        answer = yield from self.request("return", choice, first, was_held)
+        yield self.end_drills()
+        returning = self.command_for("return", choice, first, was_held)
+        answer = Answer((yield self.with_logins(returning, choice["point"]["data"])))
         told = points.answer_in(answer.values)
         draft, own = self.replacing()
         if "undo" in told:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import shlex
 import typing as t
 
 from ...module_utils._desired.model import CLOSING, REPLACING, ROLLBACK, STARTING, Desired, Operation
@@ -19,7 +20,7 @@ from .._backup.stores import RestorePlan
 from .._base.values import plain
 from .._catalog.catalog import Catalog
 from . import calls, intent, operations, restarts, rollback
-from .answers import Answer
+from .answers import Answer, ProgramAnswer
 from .calls import Call
 from .engine import Engine
 from .flows import Flow, Together, on
@@ -56,6 +57,7 @@ class DataWork:
     stores: Stores
     backup_host: str
     in_check_mode: bool = False
+    is_prepared: bool = dataclasses.field(default=False, init=False)
 
     @property
     def run(self) -> Run:
@@ -145,7 +147,19 @@ class DataWork:
             yield Together([self.record_as_good(operation, host) for host in self.hosts])
             resumed = [] if self.stores.options.recovers else [*operation.apps, *operation.pages]
             yield from self.reconciler.open_site(only_own=True, resumed=resumed)
+            if operation.replaced and not self.stores.options.recovers:
+                yield from self.back_up_restored(operation.stores)
         return []
+
+    def back_up_restored(self, stores: t.Sequence[str]) -> Flow[None]:
+        """It follows the opening, so that it does not slow down the start of the applications."""
+        command = shlex.join(["platform-backup", "after-restore", *stores])
+        answer = ProgramAnswer((yield Call(command=command, host=self.backup_host)))
+        if answer.document:
+            yield Call("say", {"lines": answer.document["lines"], "plain": True})
+        elif answer.failed and not answer.lacks_command:
+            advice = f"Run `{self.reconciler.command(['backups', '--now'])}`."
+            self.engine.warnings.append(f"The restored data have no backup yet: {answer.cause} {advice}")
 
     def record_as_good(self, operation: Operation, host: str) -> Flow[None]:
         """The members keep the releases of the sets that they have recorded."""
@@ -185,6 +199,12 @@ class DataWork:
         yield Call("say", {"lines": [f"The data were in place already, so this run only ends that {own.kind}."]})
 
     def begin(self, new: Operation) -> Flow[Operation | None]:
+        """As `close`. If the data may not be replaced, it removes what the check has put beside them."""
+        if not (begun := (yield from self.close(new))):
+            yield from self.cancel()
+        return begun
+
+    def close(self, new: Operation) -> Flow[Operation | None]:
         """Records the operation, holds its applications, and fences them. Returns it if the data may be replaced now.
 
         Its `first` is an earlier run if that has left the data half replaced.
@@ -218,6 +238,24 @@ class DataWork:
     def end_drills(self) -> Call:
         """One restore runs at a time, and nobody should have to wait for a drill or a release test."""
         return Call(command="systemctl stop 'platform-backup-drill*.service'", host=self.backup_host)
+
+    def prepare(self, command: str, tiers: t.Iterable[str]) -> Flow[tuple[ProgramAnswer, str]]:
+        """Runs a check that keeps its data ready, and shows its progress. Returns its last answer, and any problem."""
+        answer = ProgramAnswer((yield self.with_logins(f"PLATFORM_BACKUP_WAITS=1 {command}", tiers)))
+        self.is_prepared = True
+        while told := answer.document:
+            if told.get("lines"):
+                yield Call("say", {"lines": told["lines"], "plain": True})
+            if not told.get("working"):
+                return answer, told.get("problem", "")
+            following = Call(command="platform-backup follow", host=self.backup_host)
+            answer = ProgramAnswer((yield from repeated_if_lost(following)).values)
+        return answer, answer.cause if answer.failed else ""
+
+    def cancel(self) -> Flow[None]:
+        """If this fails, the backup host gives up by itself after half an hour."""
+        if self.is_prepared:
+            yield Call(command="platform-backup cancel", host=self.backup_host)
 
     def with_logins(self, command: str, tiers: t.Iterable[str]) -> Call:
         """The backup host itself has only the logins that read."""

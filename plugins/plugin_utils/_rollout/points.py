@@ -135,4 +135,8 @@ def note(app: str, result: Values | None) -> str:
     if cause := fault_of(result):
         return f"Warning: {app} has no recovery point, so a rollback cannot bring back its data: {cause.rstrip('.')}."
     point = answer_in(result or {})
-    return f"{app}: recovery point {point['name']} of {in_words(point['data'])}"
+    made = f"{app}: recovery point {point['name']} of {in_words(point['data'])}"
+    if len(point["data"]) > 1 and (loose := [tier for tier in point.get("loose", ()) if tier in point["data"]]):
+        cause = "; ".join(point["notes"]) or "the copy has taken longer than backup_max_pause"
+        return f"{made}. It is not one moment for {', '.join(loose)}: {cause.rstrip('.')}."
+    return made

@@ -6,15 +6,19 @@ Private to this collection.
 
 from __future__ import annotations
 
+import copy
 import dataclasses
 import json
 import shlex
 import typing as t
 
+from ...module_utils._base.moments import Unreachable
 from ...module_utils._desired.model import REPLACING, RESTORE, Operation
-from .._backup import holds
+from .._backup import app_restore, holds
 from .._backup.options import Options
-from . import operations
+from .._backup.sharing import Group
+from .._base.playbook_options import time_problems
+from . import operations, points
 from .answers import ProgramAnswer
 from .calls import Call
 from .data_work import DataWork, Stores, repeated_if_lost
@@ -24,17 +28,33 @@ from .model import Values
 NO_BACKUP_HOST = "Nothing was changed. The inventory has no group backup, so there is nothing to restore from."
 
 
+def option_problems(stores: Stores) -> list[str]:
+    options, found = stores.options, []
+    if options.app and (options.tier or options.only or options.online):
+        found.append("restore_app does not go with restore_tier, restore_only or restore_online.")
+    if options.to and options.point:
+        found.append("restore_to does not go with restore_point.")
+    found += time_problems(options.to)
+    return found + ([] if options.app else stores.plan(options.tiers, options.only)["problems"])
+
+
 def refusal(stores: Stores, platform: str) -> str:
     """Why the restore must not even take the lock."""
-    options = stores.options
-    problems = stores.plan(options.tiers, options.only)["problems"]
-    if not problems and options.confirm == platform and options.to:
+    options, problems = stores.options, option_problems(stores)
+    if not problems and options.confirm == platform and (options.to or options.point):
         return ""
     return (
-        f"Nothing was changed. {' '.join(problems)} Say what to restore by -e restore_tier=..., to which second by "
-        "-e restore_to=2026-12-17T14:30:00Z (UTC) or newest, and that its data may be replaced by "
+        f"Nothing was changed. {' '.join(problems)} Say what to restore by -e restore_tier=... or -e restore_app=..., "
+        "to which second by -e restore_to=2026-12-17T14:30:00Z (UTC) or newest, and that its data may be replaced by "
         f"-e restore_confirm={platform}. playbooks/restore_beside.yml restores beside the platform and changes nothing."
     )
+
+
+def selection_of(options: Options) -> list[str]:
+    """Returns the words after `corrente` that say which data are restored."""
+    if options.app:
+        return ["restore", "--app", options.app]
+    return ["restore", *options.tiers, *(["--only", options.only] if options.only else [])]
 
 
 def command_of(options: Options) -> list[str]:
@@ -43,19 +63,22 @@ def command_of(options: Options) -> list[str]:
         return ["recover"]
     flags = {"--no-safety-copy": not options.safety_copy, "--accept-damage": options.accept_damage}
     flags["--online"] = options.online
-    only = ["--only", options.only] if options.only else []
-    return ["restore", *options.tiers, "--to", options.to, *only, *(flag for flag in flags if flags[flag])]
+    target = ["--point", options.point] if options.point else ["--to", options.to]
+    return [*selection_of(options), *target, *(flag for flag in flags if flags[flag])]
 
 
 @dataclasses.dataclass(kw_only=True)
 class Restore(DataWork):
-    """``home`` is the directory of the backup program's records.
+    """``home`` is the directory of the backup program's records. ``sharing`` is needed to restore an application.
 
     The run's `result` has `rc` and `stdout` as a command has them, the `report` that the playbook has to show, and
     whether the restore `goes_on` without a connection.
     """
 
     home: str
+    sharing: t.Mapping[str, Group] = dataclasses.field(default_factory=dict)
+    # The options as the backup program gets them. Those of an application become its stores and a point.
+    asked: Options = dataclasses.field(init=False)
 
     def replace(self) -> Flow[None]:
         options, result = self.stores.options, self.run.record.result
@@ -69,17 +92,43 @@ class Restore(DataWork):
             result["rc"] = 0
             yield from self.take_up(earlier)
             return
+        self.asked = options
+        if options.app and (problem := (yield from self.choose())):
+            self.engine.problem(f"Nothing was changed. {problem}")
+            return
         held = self.users()
-        if problem := (yield from self.check(held)):
+        new = self.operation(RESTORE, command, self.asked.tiers, held, options.only)
+        # A recovery starts the applications itself, and those that share an application's data are all held.
+        new.restarts = [] if options.recovers or options.app else new.restarts
+        if problem := (yield from self.check(held, new)):
             self.engine.problem(problem)
         elif not self.in_check_mode:
-            new = self.operation(RESTORE, command, options.tiers, held, options.only)
-            # A recovery starts the applications itself.
-            new.restarts = [] if options.recovers else new.restarts
             is_repeated = any(each.phase == REPLACING for each in self.overlapping(new))
             if begun := (yield from self.begin(new)):
                 yield from self.put_into_place(begun.first)
                 yield from self.note_ending(is_repeated)
+
+    def choose(self) -> Flow[str]:
+        """Finds the moment of an application's stores, and says it. Returns why there is none."""
+        options = self.stores.options
+        listing = points.command("list") if options.point else "platform-backup points"
+        answer = ProgramAnswer((yield Call(command=listing, host=self.backup_host, reads=True)))
+        if (known := answer.document) is None:
+            return self.not_begun() if answer.lost else answer.cause
+        try:
+            group = app_restore.group_of(self.sharing, options.app)
+            if options.point:
+                choice = app_restore.by_name(group, known["points"], options.point)
+            else:
+                choice = app_restore.by_time(group, known, options.moment, self.run.record.rollout["started"])
+        except Unreachable as cause:
+            return str(cause)
+        if problems := self.stores.plan(list(choice.point["data"]), "")["problems"]:
+            return " ".join(problems)
+        yield Call("say", {"lines": choice.lines, "plain": True})
+        tier = ",".join(choice.point["data"])
+        self.asked = dataclasses.replace(options, app="", tier=tier, to="", point=json.dumps(choice.point))
+        return ""
 
     def overlapping(self, new: Operation) -> list[Operation]:
         earlier = [each for each in self.run.desired.operations if set(each.stores) & set(new.stores)]
@@ -88,6 +137,8 @@ class Restore(DataWork):
     def users(self) -> list[str]:
         """What has to be held."""
         options = self.stores.options
+        if options.app:
+            return self.sharing[options.app]["apps"]
         if options.recovers or options.online or not self.applications:
             return []
         return self.stores.users(options.tiers, options.only)
@@ -95,40 +146,43 @@ class Restore(DataWork):
     def not_begun(self) -> str:
         return f"{self.backup_host} cannot be reached, so that no restore was begun. Run this again once it answers."
 
-    def check(self, held: t.Sequence[str]) -> Flow[str]:
-        """Restores beside the platform while the applications serve. Returns why the restore cannot begin."""
-        options = self.stores.options
+    def check(self, held: t.Sequence[str], new: Operation) -> Flow[str]:
+        """Puts the restored data beside the live ones while the applications serve. Returns why that has failed."""
+        options = self.asked
         # A drill that cannot be ended is waited for.
         if ProgramAnswer((yield self.end_drills())).lost:
             return self.not_begun()
         # The restore of a single store checks it too, which is early enough if nothing has to stop.
         if not options.check or options.recovers or not (held or len(options.tiers) > 1):
             return ""
-        command = shlex.join(["platform-backup", "check", *options.tiers, *options.arguments])
-        answer = ProgramAnswer((yield self.with_logins(command, options.tiers)))
+        taken_over = copy.deepcopy(new)
+        operations.begin(self.reconciler.draft(), taken_over)
+        words = ["platform-backup", "check", *options.tiers, *options.arguments]
+        command = shlex.join(["env", f"PLATFORM_BACKUP_ATTEMPT={taken_over.first}", *words])
+        answer, problem = yield from self.prepare(command, options.tiers)
         if answer.lost:
             return self.not_begun()
-        if answer.failed and not answer.lacks_command:
-            return f"Nothing was stopped or restored. {answer.cause}"
-        return ""
+        return f"Nothing was stopped or restored. {problem}" if problem and not answer.lacks_command else ""
 
     def put_into_place(self, attempt: str) -> Flow[None]:
         """All runs of one ``attempt`` restore the same backup, and have the undo of the first."""
-        options, result = self.stores.options, self.run.record.result
+        options, result = self.asked, self.run.record.result
         words = ["platform-backup", "restore", *options.tiers, "--into-place", *options.arguments]
         if options.recovers:
             words.append("--recovery")
         output = f"PLATFORM_BACKUP_OUTPUT={'json' if options.json else 'text'}"
-        command = f"{output} PLATFORM_BACKUP_ATTEMPT={shlex.quote(attempt)} {shlex.join(words)}"
+        undo = f"PLATFORM_BACKUP_COMMAND={self.reconciler.command(selection_of(self.stores.options))}"
+        command = shlex.join(["env", output, undo, f"PLATFORM_BACKUP_ATTEMPT={attempt}", *words])
         answer = ProgramAnswer((yield self.with_logins(command, options.tiers)))
         if answer.lost:
             result["goes_on"] = True
             repair = self.reconciler.command(["playbook", "repair", "-e", f"repair_lock={self.name}"])
             self.engine.problem(
-                f"The connection to {self.backup_host} was lost during the restore, which may go on there: as long as "
-                "it does, `pgrep -fa into-place` on that host shows it. The platform stays locked for four hours. Once "
+                f"The connection to {self.backup_host} was lost during the restore, which may go on there: `flock "
+                f"{self.home}/restore.lock true` on that host waits for it. "
+                "The platform stays locked for four hours. Once "
                 f"the restore has ended, release the lock by `{repair}`, or playbooks/repair.yml "
-                f"-e repair_lock={self.name}. Then run `{self.reconciler.command(command_of(options))}`."
+                f"-e repair_lock={self.name}. Then run `{self.reconciler.command(command_of(self.stores.options))}`."
             )
             return
         result.update(rc=int(answer.failed), stdout=answer.output.rstrip("\r\n"))
@@ -139,7 +193,7 @@ class Restore(DataWork):
 
     def note_ending(self, is_repeated: bool) -> Flow[None]:
         """Lets the applications start whose data are whole. After an earlier attempt, a failure leaves none so."""
-        options, result = self.stores.options, self.run.record.result
+        options, result = self.asked, self.run.record.result
         is_restored = result["rc"] == 0
         if result["goes_on"] or (is_repeated and not is_restored):
             return
@@ -168,9 +222,4 @@ class Restore(DataWork):
         file = shlex.quote(path)
         command = f"if [ -e {file} ]; then cat {file}; else echo '{{}}'; fi"
         answer = yield from repeated_if_lost(Call(command=command, host=self.backup_host, reads=True))
-        # Over SSH, a warning of sudo may be part of the output.
-        _warning, brace, rest = answer.output.partition("{")
-        try:
-            return None if answer.failed else dict(json.JSONDecoder().raw_decode(brace + rest)[0])
-        except ValueError:
-            return None
+        return ProgramAnswer(answer.values).document

@@ -64,7 +64,7 @@ def order(member: Member) -> None:
     sync_directory(work)
     end, why = time.monotonic() + ONLINE, "platform-neo4j-restore.service has not ended, and keeps trying. Its journal says why."
     while time.monotonic() < end:
-        time.sleep(1)
+        time.sleep(0.2)
         if (work / ORDER).exists():
             continue
         if (work / FAILED).exists():

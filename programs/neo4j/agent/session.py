@@ -12,12 +12,17 @@ import time
 import typing as t
 
 from ....plugins.module_utils._base.locks import locked
+from ...backup_base.connections import keep_alive
 from ...backup_base.settings import Json, Problem
 from . import replace, snapshot
 from .member import Member
-from .transfer import Stream, demand_room, hear, listing, receive, say, send
+from .transfer import Stream, hear, receive, say, send
 
 GREETING, SILENCE = 10.0, 600.0  # seconds for the handshake, and for any later read or write
+# Seconds for which a staged graph waits, while other stores are loaded.
+STAGED = 86400.0
+# The lock of the connection that owns the directory `incoming`.
+STAGING = "staging.lock"
 
 
 @contextlib.contextmanager
@@ -32,46 +37,72 @@ def alone(member: Member, wait: bool = True) -> t.Iterator[None]:
         yield
 
 
-def give(member: Member, stream: Stream) -> None:
+def give(member: Member, stream: Stream, waits: bool) -> None:
+    """If it ``waits``, it copies what it can, and takes the rest when the backup host says so."""
     pid = member.process()
     if not pid:
         raise Problem("GONE", "Neo4j does not run. The next backup tries again.")
     # A database that has failed must not become the newest backup.
     transaction = member.query("MATCH (n) RETURN 1 LIMIT 1").transaction
     # What a killed restore has sent could take the room that the copy needs.
-    shutil.rmtree(member.work / replace.INCOMING, ignore_errors=True)
-    moment, pause = snapshot.take(member.data, member.work / "copy", pid, member.max_pause)
+    with locked(member.work / STAGING, wait=False) as is_free:
+        if is_free:
+            shutil.rmtree(member.work / replace.INCOMING, ignore_errors=True)
+
+    def await_others() -> None:
+        if waits:
+            say(stream, {"waits": True})
+            hear(stream)
+
+    moment, pause = snapshot.take(member.data, member.work / "copy", pid, member.max_pause, await_others)
     say(stream, {"moment": moment, "pause": pause, "transaction": transaction, "replaced": replace.kept(member.work)})
     send(stream, member.work / "copy")
+
+
+def demand_no_order(member: Member) -> None:
+    if (member.work / replace.ORDER).exists():
+        advice = "journalctl -u platform-neo4j-restore on the member."
+        raise Problem("BUSY", f"A restore of the graph has not ended yet: {advice}")
+
+
+def stage(member: Member, stream: Stream) -> None:
+    """Receives a graph, and puts it into place at the next message. Backups go on until then."""
+    member.work.mkdir(exist_ok=True, mode=0o700)
+    with locked(member.work / STAGING):
+        demand_no_order(member)
+        try:
+            say(stream, {})
+            receive(stream, member.work / replace.INCOMING)
+            replace.demand_whole(member.work, member.edition)
+            say(stream, {})
+            hear(stream)
+        except (Problem, OSError):
+            shutil.rmtree(member.work / replace.INCOMING, ignore_errors=True)
+            raise
+        with alone(member):
+            replace.order(member)
+        say(stream, {})
 
 
 def answer(member: Member, stream: Stream, request: Json) -> None:
     """Raises Problem."""
     if request.get("do") == "clock":
         say(stream, {"time": time.time()})
-        return
-    restores = request.get("do") in ("restore", "check")
-    if restores and not hmac.compare_digest(str(request.get("password")).encode(), member.password.encode()):
-        raise Problem("REFUSED", "Nothing was changed. A restore needs neo4j_password as this host has it: run playbooks/backup_host.yml after a change.")
-    if not restores and (request.get("do") not in ("copy", "release") or member.edition != "community"):
+    elif request.get("do") == "stage":
+        if not hmac.compare_digest(str(request.get("password")).encode(), member.password.encode()):
+            needed = "neo4j_password as this host has it: run playbooks/backup_host.yml after a change."
+            raise Problem("REFUSED", f"Nothing was changed. A restore needs {needed}")
+        stage(member, stream)
+    elif request.get("do") not in ("copy", "release") or member.edition != "community":
         raise Problem("REFUSED", f"A member of the edition {member.edition} has no command {request.get('do')!r}.")
-    with alone(member):
-        if (member.work / replace.ORDER).exists():
-            raise Problem("BUSY", "A restore of the graph has not ended yet: journalctl -u platform-neo4j-restore on the member.")
-        if request["do"] == "check":
-            sent = sum(size for size, _time in listing(member.work / replace.INCOMING).values())
-            demand_room(member.work, request["bytes"] - sent)
-            say(stream, {})
-        elif restores:
-            say(stream, {})
-            receive(stream, member.work / replace.INCOMING)
-            replace.order(member)
-            say(stream, {})
-        elif request["do"] == "release":
-            replace.release(member.work, request["replaced"])
-            say(stream, {})
-        else:
-            give(member, stream)
+    else:
+        with alone(member):
+            demand_no_order(member)
+            if request["do"] == "release":
+                replace.release(member.work, request["replaced"])
+                say(stream, {})
+            else:
+                give(member, stream, bool(request.get("waits")))
 
 
 def serve(member: Member, connection: socket.socket) -> None:
@@ -88,6 +119,9 @@ def serve(member: Member, connection: socket.socket) -> None:
             request = hear(stream)
             if not any(kind == "IP Address" and name in member.clients for kind, name in certificate.get("subjectAltName", ())):
                 raise Problem("REFUSED", "The certificate is not one of a backup host.")
+            if request.get("do") == "stage":
+                keep_alive(secure)
+                secure.settimeout(STAGED)
             answer(member, stream, request)
         except (Problem, OSError) as exc:
             problem = exc if isinstance(exc, Problem) else Problem("FAILED", str(exc))

@@ -112,19 +112,29 @@ def prepare(copy: pathlib.Path) -> None:
     copy.mkdir(exist_ok=True)
 
 
-def take(data: pathlib.Path, copy: pathlib.Path, pid: int, max_pause: float) -> tuple[float, float]:
-    """Bring the copy up to date. Returns the instant that it shows, and the seconds for which the server was paused. Raises Problem."""
+def take(
+    data: pathlib.Path,
+    copy: pathlib.Path,
+    pid: int,
+    max_pause: float,
+    before_last: t.Callable[[], None] = lambda: None,
+) -> tuple[float, float]:
+    """Bring the copy up to date. Returns the instant that it shows, and the seconds for which the server was paused. Raises Problem.
+
+    The instant follows the call of ``before_last``.
+    """
     prepare(copy)
     for number in range(ROUNDS):
-        moment, began = time.time(), time.monotonic()
-        if catch_up(data, copy):
-            return moment, 0.0
-        seconds = time.monotonic() - began
-        if number and seconds < max_pause / 20:
+        began = time.monotonic()
+        is_unchanged, seconds = catch_up(data, copy), time.monotonic() - began
+        if is_unchanged or (number and seconds < max_pause / 20):
             break
-    if seconds > max_pause:
+    if seconds > max_pause and not is_unchanged:
         raise Problem("BUSY", f"Copying the files that keep changing takes {seconds:.1f} s, and backup_neo4j_max_pause is {max_pause:g}. Neo4j was not paused.")
-    began = time.monotonic()
+    before_last()
+    moment, began = time.time(), time.monotonic()
+    if stamps(data) == listing(copy):
+        return moment, 0.0
     with paused(pid, max_pause):
         moment = time.time()
         catch_up(data, copy)

@@ -10,6 +10,7 @@ import typing as t
 
 from ....plugins.module_utils._base.docker import command as docker_command
 from ...backup_base.settings import Json, Problem
+from . import freezer
 from .host import Volume, run
 
 BUSYBOX = "/.platform/busybox"
@@ -51,6 +52,16 @@ def users_of(volumes: t.Iterable[Volume], members_only: bool = False) -> list[st
     """The run of a job or a migration has no label, and is no member."""
     paths = {path for volume in volumes for path in (volume.live, volume.live.resolve())}
     return running(*(f"volume={path}" for path in paths), *([f"label={LABEL}"] if members_only else []))
+
+
+def controls_of(containers: t.Iterable[str]) -> list[pathlib.Path]:
+    """The files by which the freezer pauses these containers. Raises Problem."""
+    found = []
+    for container in containers:
+        process = docker("inspect", "--format={{.State.Pid}}", container).strip()
+        if process != "0":
+            found.append(freezer.control_of(pathlib.Path(f"/proc/{process}/cgroup").read_text(), container))
+    return found
 
 
 def stop(volumes: t.Sequence[Volume]) -> None:

@@ -15,8 +15,9 @@ import time
 import typing as t
 
 from ....plugins.module_utils._base.locks import locked
+from ...backup_base.connections import keep_alive
 from ...backup_base.settings import Json, Problem
-from . import containers, exchange, mirror, snapshot, sqlite_copies, wire
+from . import containers, exchange, mirror, snapshot, sqlite_copies, wire, writers
 from .host import HELD, Host, Volume, remove
 
 GREETING = 15.0  # seconds for the handshake and the request
@@ -77,10 +78,13 @@ class Session:
             return {**dataclasses.asdict(sqlite_copies.Survey(size)), "has_command": True}
         has_command = bool(volume.options.get("before_backup"))
         with locked(volume.work / "backup.lock"):
-            # An application that is stopped for a restore cannot run it, and writes nothing.
-            if has_command and not (HELD / volume.member).exists():
+            # An application that is stopped for a restore, or paused for the second copy, cannot run it.
+            if has_command and not (HELD / volume.member).exists() and not self.request.get("again"):
                 containers.before_backup(volume)
             return {**dataclasses.asdict(sqlite_copies.survey(volume)), "has_command": has_command}
+
+    def do_pause(self) -> Json:
+        return writers.pause(self.host, self.connection, self.request)
 
     def do_read(self) -> None:
         volume = self.volume()
@@ -154,7 +158,7 @@ def serve(host: Host, plain: socket.socket) -> None:
     context.minimum_version, context.verify_mode = ssl.TLSVersion.TLSv1_3, ssl.CERT_REQUIRED
     context.load_cert_chain(host.certificate)
     plain.settimeout(GREETING)
-    wire.keep_alive(plain)
+    keep_alive(plain)
     with context.wrap_socket(plain, server_side=True) as connection:
         try:
             Session(host, connection, wire.receive(connection)).answer()

@@ -26,12 +26,7 @@ def is_covered(host: Host, volume: Volume) -> bool:
 
 
 def controls_of(volumes: t.Sequence[Volume]) -> list[pathlib.Path]:
-    found = []
-    for container in containers.users_of(volumes):
-        process = containers.docker("inspect", "--format={{.State.Pid}}", container).strip()
-        if process != "0":
-            found.append(freezer.control_of(pathlib.Path(f"/proc/{process}/cgroup").read_text(), container))
-    return found
+    return containers.controls_of(containers.users_of(volumes))
 
 
 def catch_up(mirrors: t.Sequence[Mirror], max_pause: float, state: pathlib.Path) -> None:

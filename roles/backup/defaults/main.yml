@@ -8,6 +8,7 @@ backup_s3_secret_key: ""
 backup_s3_region: ""
 backup_s3_prune: false
 backup_buckets: "{{ __backup_minio_buckets | map(attribute='name') | reject('in', ['probe', 'ledger']) | list }}"
+backup_max_pause: 2
 backup_neo4j_max_pause: 5
 backup_schedules: {}
 backup_prune_schedule: "*-*-* 03:30"

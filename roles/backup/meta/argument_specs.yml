@@ -56,6 +56,13 @@ argument_specs:
           - Buckets of MinIO that are backed up. By default those in C(minio_buckets) but C(probe) and C(ledger).
           - The buckets that applications name in C(uses) are always backed up.
           - If one has the access C(all), so is every bucket that C(minio_buckets) does not have.
+      backup_max_pause:
+        type: float
+        default: 2
+        description:
+          - Most seconds for which a backup or a recovery point may pause the applications that write to several stores,
+            so that it has one moment of them all. Their requests wait meanwhile. Above 4, health checks may fail.
+          - With 0, or if the stores need longer, the backups are made all the same, and are marked as not exact.
       backup_neo4j_max_pause:
         type: float
         default: 5
@@ -65,7 +72,9 @@ argument_specs:
       backup_schedules:
         type: dict
         default: {}
-        description: How often each system is backed up, in systemd's words (C(man 7 systemd.time), calendar events).
+        description:
+          - How often each system is backed up, in systemd's words (C(man 7 systemd.time), calendar events).
+          - Those that you do not name are also backed up at one moment with each other, every 15 minutes.
         options:
           mongodb:
             type: str

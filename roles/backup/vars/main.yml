@@ -88,6 +88,7 @@ __backup_drivers:
   volumes:
     apps: "{{ __backup_tiers.volumes.applications }}"
     members: "{{ __backup_tiers.volumes.members }}"
+    callers: "{{ __backup_tiers.volumes.callers }}"
     former: "{{ __backup_former | selectattr('tier', 'eq', 'volumes') | map(attribute='name') | unique }}"
     agents: "{{ dict(__backup_tiers.volumes.hosts | zip(__backup_tiers.volumes.hosts
       | novacorrente.platform.members(hostvars, __platform_catalog.volume_backup.ports[0].port) | map(attribute='address'))) }}"
@@ -121,6 +122,9 @@ __backup_hosts: >-
 __backup_scheduled: "{{ __backup_tiers | dict2items | selectattr('value.scheduled') }}"
 __backup_schedules: "{{ dict(__backup_scheduled | map(attribute='key') | zip(__backup_scheduled | map(attribute='value.schedule')))
   | combine(backup_schedules) }}"
+# The stores that are backed up at one moment: those with data of their own, and without a schedule of their own.
+__backup_together: "{{ __backup_scheduled | rejectattr('value.follows') | map(attribute='key')
+  | reject('in', backup_schedules) | list }}"
 
 # Old snapshots are removed by each host, as nobody else may.
 __backup_timers: >-
@@ -128,6 +132,7 @@ __backup_timers: >-
      + (['platform-backup-copies.timer'] if __backup_copies else [])
      + ((__backup_scheduled | map(attribute='key') | map('regex_replace', '^(.*)$', 'platform-backup@\1.timer') | list)
         + (['platform-backup-base.timer'] if 'mongodb' in __backup_tiers else [])
+        + (['platform-backup-together.timer'] if __backup_together | length > 1 else [])
         + (['platform-backup-wal.timer'] if 'postgresql' in __backup_tiers else [])
         + ['platform-backup-ledger.timer', 'platform-backup-drill.timer'] if __backup_scheduled else []) }}
 __backup_services: "{{ ['restic-rest-server.service'] + __backup_timers }}"
