@@ -32,10 +32,14 @@ def never_backed_up(settings: Settings, tier: str) -> bool:
 
 
 def predates(settings: Settings, tier: str) -> bool:
-    """Whether the backups are from before this system had any. Without a backup of another one, the repositories are more likely the wrong ones."""
+    """Whether the backups are from before this system had any.
+
+    Without a backup of another one, the repositories are more likely the wrong ones.
+    """
     if not getattr(system_of(settings, tier), "MAY_HAVE_NO_BACKUP", False):
         return False
-    return never_backed_up(settings, tier) and not all(never_backed_up(settings, other) for other in backed_up(settings))
+    others = backed_up(settings)
+    return never_backed_up(settings, tier) and not all(never_backed_up(settings, other) for other in others)
 
 
 def store_last_writes(settings: Settings, tier: str) -> None:
@@ -46,7 +50,10 @@ def store_last_writes(settings: Settings, tier: str) -> None:
 
 
 def begin(settings: Settings, tiers: t.Sequence[str]) -> dict[str, str]:
-    """The systems that a recovery leaves alone, each with the reason. People have written to one that an earlier attempt has brought back."""
+    """The systems that a recovery leaves alone, each with the reason.
+
+    People have written to one that an earlier attempt has brought back.
+    """
     skipped = {}
     for tier in tiers:
         if when := recovery(settings).get(tier):

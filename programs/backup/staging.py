@@ -20,7 +20,8 @@ from .jobs import back_up, said, source_of, system_of
 from .restore import Found, Restored, damage_of
 
 WITHOUT = "Where it is lost anyway, do without: -e restore_safety_copy=false, or --no-safety-copy."
-DAMAGE = "Choose an earlier time or other parts, or take the data as they are: -e restore_accept_damage=true, or --accept-damage."
+DAMAGE = "Choose an earlier time or other parts, or take the data as they are: "
+DAMAGE += "-e restore_accept_damage=true, or --accept-damage."
 Say = t.Callable[[str], None]
 # Puts the staged data into place, and may return notes.
 Exchange = t.Callable[[], t.Sequence[str] | None]

@@ -53,8 +53,9 @@ def measure(host: VolumeHost, home: pathlib.Path, files: int, kib: int) -> None:
         if manifest["failed"]:
             sys.exit(manifest["failed"])
     (home / "manifest.json").write_text(json.dumps(manifest))
-    with timed("restore"):
-        volumes.bring(config, ca_file, home, Revived("", [], []), {"password": PASSWORD}, "")
+    staged = volumes.staged(config, ca_file, home, Revived("", [], []), {"password": PASSWORD}, "")
+    with timed("restore"), staged as exchange:
+        exchange()
 
 
 def main() -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import importlib
 import pathlib
+import time
 import typing as t
 
 from program_names import PACKAGE
@@ -26,6 +27,16 @@ def code(work: t.Callable[[], object]) -> str:
     except Failure as exc:
         return str(exc.code)
     return ""
+
+
+def into_place(settings: t.Any, tiers: list[str], name: str = "", **options: t.Any) -> t.Any:
+    asked = part("backup.staging").Request(tiers, **options)
+    return part("backup.replacement").into_place(settings, asked, dict.fromkeys(tiers, ()), name)
+
+
+def aside_at(moments: t.Mapping[str, float]) -> dict[str, t.Any]:
+    """What the safety copy of whole stores returns."""
+    return {"data": {tier: [] for tier in moments}, "moments": dict(moments), "positions": {}, "time": time.time()}
 
 
 def snapshots(*spans: tuple[float, float]) -> list[t.Any]:

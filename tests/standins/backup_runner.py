@@ -4,7 +4,8 @@
     backup_runner.py FOLDER BREAKPOINT ARGUMENT...
 
 BREAKPOINT is empty, or MODULE:FUNCTION:PATTERN. After the first call of that function whose arguments match the
-pattern, the program creates FOLDER/paused and waits until the file is gone.
+pattern, the program creates FOLDER/paused and waits until the file is gone. BREAKPOINT may also be the name of a
+function in backup_faults.py.
 """
 
 from __future__ import annotations
@@ -58,8 +59,10 @@ def main() -> None:
     containers.Scratch.__init__.__defaults__ = (containers.NETWORK,)
     vars(importlib.import_module(own("neo4j.client")))["CLIENT"] = str(folder / "client")
     vars(importlib.import_module(own("mongodb.backup")))["LOGIN"] = folder / "login.yml"
-    if where:
+    if ":" in where:
         set_breakpoint(where, folder / "paused")
+    elif where:
+        getattr(importlib.import_module("backup_faults"), where)()
     runpy.run_module(own("commands.backup"), run_name="__main__")
 
 

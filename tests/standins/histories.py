@@ -105,7 +105,7 @@ class World:
         return len(self.on) == 3
 
     def hear(self, lines):
-        self.undos += re.findall(r"corrente (rollback \S+ --with-data --point \S+|restore \S+ --to \S+)", "\n".join(lines))
+        self.undos += re.findall(r"corrente (rollback \S+ --with-data --point \S+|restore \S+ --point \S+)", "\n".join(lines))
 
     def reports_of(self, _settings, names):
         return {name: {"desired": stored.read(self.hosts[name].root)} for name in names if self.hosts[name].is_on}
@@ -151,7 +151,7 @@ class World:
 
     def data_of(self, undo):
         word = undo.split()[-1]
-        return self.backups.of_point(word) if undo.startswith("rollback") else self.backups.at(float(word))
+        return self.backups.of_point(word) if undo.startswith("rollback") else self.backups.at(self.backups.undo[word])
 
     # The promises
 
@@ -289,7 +289,7 @@ class World:
 
     def command(self, step, words):
         if words[0] == "restore":
-            return self.attempt(step, "restore", to=words[3])
+            return self.attempt(step, "restore", **{words[2].removeprefix("--"): words[3]})
         if words[0] != "rollback":
             return self.attempt(step, "deploy", resume="all" if "resume_apps=all" in words else None)
         playbook = ("roll_back_data", words[-1]) if "--point" in words else ("roll_back",)

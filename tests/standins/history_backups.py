@@ -53,16 +53,17 @@ class Backups:
             request = json.loads(words[1].removeprefix("--request="))
             return getattr(self, f"point_{request.pop('do')}")(**request)
         if words[0] == "restore":
-            return self.restore(float(words[words.index("--to") + 1]), before.partition("ATTEMPT=")[2])
+            moment = self.undo[words[-1]] if "--point" in words else float(words[words.index("--to") + 1])
+            return self.restore(moment, before.partition("ATTEMPT=")[2].strip())
         return {}
 
     def restore(self, moment, attempt):
         if self.trouble == "refused":
             return {"failed": True, "msg": "Nothing was changed."}
-        undo = self.undo.setdefault(attempt, time.time())
+        self.undo.setdefault(attempt, time.time())
         if not self.exchange(self.at(moment)):
             return {"failed": True, "msg": "It is partly restored."}
-        return {"stdout": f"To undo it: corrente restore {STORE} --to {undo}"}
+        return {"stdout": f"To undo it: corrente restore {STORE} --point {attempt} "}
 
     def add(self, point):
         now = time.time()

@@ -103,11 +103,11 @@ class Conductor(Engine):
 class Checkout:
     """An inventory, as the engine and the flows of a restore read it."""
 
-    def __init__(self, world, versions, origin, only="", to="", resume=None):
+    def __init__(self, world, versions, origin, only="", to="", resume=None, point=""):
         self.world, self.versions, self.origin = world, versions, origin
         self.catalog = catalog_of("".join(world.hosts), tuple(world.placement.items()))
         self.hosts = [name for name, host in world.hosts.items() if host.is_on]
-        self.options, self.resumes = Options(confirm="test", tier=STORE, to=to), resume
+        self.options, self.resumes = Options(confirm="test", tier=STORE, to=to, point=point), resume
         off = [name for name in world.hosts if name not in self.hosts]
         self.run = Run(selected(self.catalog), {name: {} for name in world.hosts}, Record(), off=off)
         self.tiers = selected(self.catalog, only)

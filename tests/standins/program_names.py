@@ -18,6 +18,13 @@ def python_path(commit: str, folder: pathlib.Path) -> pathlib.Path:
     """A released commit is unpacked below ``folder``. An empty one stands for this checkout."""
     if not commit:
         return COLLECTIONS
+    if subprocess.check_output(["git", "ls-tree", commit, "programs"], cwd=REPOSITORY):
+        home = folder / commit / PACKAGE.rpartition(".")[0].replace(".", "/")
+        if not home.exists():
+            home.mkdir(parents=True)
+            archive = subprocess.check_output(["git", "archive", commit, "programs", "plugins"], cwd=REPOSITORY)
+            subprocess.run(["tar", "x", "-C", home], input=archive, check=True)
+        return folder / commit
     if not (folder / commit).exists():
         (folder / commit).mkdir()
         archive = subprocess.check_output(["git", "archive", commit, RELEASED, "plugins"], cwd=REPOSITORY)
@@ -27,7 +34,7 @@ def python_path(commit: str, folder: pathlib.Path) -> pathlib.Path:
 
 def module_in(path: str | pathlib.Path, name: str) -> str:
     """The full name of a module such as `backup.jobs`, for a ``path`` from python_path."""
-    if pathlib.Path(path) == COLLECTIONS:
+    if pathlib.Path(path, "ansible_collections").exists():
         return f"{PACKAGE}.{name}"
     package, module = name.split(".")
     if package == "commands":

@@ -44,6 +44,7 @@ POINT = {**SHARING, "name": "r2", "sets": {"web": "r1", "job": "r1"}, "coming": 
 POINT.update(began=0, time=1, problems=[])
 # The states of a store's data.
 LIVE, HALF, RESTORED = "live", "half replaced", "restored"
+WORKING = {"lines": ["mongodb: loading"], "working": True}
 
 
 class Killed(Exception):
@@ -92,6 +93,8 @@ class World:
         # Hosts that answer no more, and those that have done so. No run can stop the members of the latter.
         self.silent, self.missed = set(), set()
         self.rolls_back = False
+        # The data that the backup after the restore has saved.
+        self.backed_up = {}
 
     @property
     def held(self):
@@ -211,15 +214,24 @@ class World:
     def program(self, words, given):
         if words[0] == "point":
             return self.point(json.loads(words[1].removeprefix("--request=")), given)
+        if words[0] == "points":
+            return printed({"mongodb": {"replays": True, "spans": [[0, 1]], "cuts": []}})
+        if words[0] == "follow":
+            self.is_checked = self.trouble != "damaged"
+            return printed({"lines": [], "working": False, "problem": "" if self.is_checked else "WRONG"})
+        if words[0] == "cancel":
+            return {}
         tiers = [word for word in words if word in self.data]
+        if words[0] == "after-restore":
+            self.backed_up = {tier: self.data[tier] for tier in tiers}
+            return printed({"lines": ["The restored data are backed up."]})
         self.log_in(tiers, given)
         if words[0] == "check" and self.trouble == "old":
             return failure("error: argument command: invalid choice: 'check'")
-        if self.trouble == "damaged" or (words[0] == "restore" and self.trouble == "no room"):
-            return failure("Nothing was changed.")
         if words[0] == "check":
-            self.is_checked = True
-            return {}
+            return printed(WORKING)
+        if self.trouble in ("damaged", "no room"):
+            return failure("Nothing was changed.")
         return self.replace(tiers) or {"stdout": "Restored.\n"}
 
     def point(self, request, given):
@@ -227,8 +239,7 @@ class World:
             return printed({"points": self.points})
         self.log_in(request["point"]["data"], given)
         if request["do"] == "try":
-            self.is_checked = self.trouble != "damaged"
-            return printed({} if self.is_checked else {"problem": "WRONG"})
+            return printed(WORKING)
         if self.trouble in ("damaged", "no room"):
             return printed({"unchanged": "FULL"})
         aside = {**POINT, **request["aside"], "returned_to": request["point"]["name"]}
@@ -283,7 +294,7 @@ class Attempt:
         if world.rolls_back:
             work = DataRollback(*given, in_check_mode, app="web", point="", sharing={"web": SHARING})
         else:
-            work = Restore(*given, in_check_mode, home="/srv/backup")
+            work = Restore(*given, in_check_mode, home="/srv/backup", sharing={"web": SHARING})
         try:
             due = advance(Strand(self.play(work)), None, lambda _news: 0)
             while due:

@@ -27,7 +27,6 @@ from program_names import python_path
 from store_servers import PASSWORD, MinIO, MongoDB, Neo4j, Redis
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import app_restore
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
 from ansible_collections.novacorrente.platform.programs.backup_base.containers import docker, wait
@@ -58,9 +57,9 @@ class Site:
         self.certificate = authority.leaf(*volume_hosts.CLIENT)
         record = {"data": [{"tier": tier, "name": names[0]} for tier, names in DATA.items()]}
         self.member.write("../live/app.json", json.dumps(record))
+        self.create_stores()
         stack.callback(self.remove_containers)
         stack.callback(self.application.close)
-        self.create_stores()
         for name in ("first", "second"):
             self.create_repository(name)
 
@@ -69,7 +68,8 @@ class Site:
         return self.folder / name
 
     def create_stores(self):
-        together({tier: server.recreate for tier, server in self.servers.items()})
+        for server in self.servers.values():
+            server.recreate()
         shutil.rmtree(self.member.data)
         (self.member.data / "files").mkdir(parents=True)
 
@@ -115,9 +115,8 @@ class Site:
         (self.member.home / "stopped").touch()
 
     def items(self):
-        """By store. Anything else that is in the application's part of a store fails."""
+        """By store. A key, an object, a node or a file that is no item fails."""
         shop, graph = self.servers["mongodb"].client.shop, self.servers["neo4j"].member
-        assert shop.list_collection_names() == ["items"]
         found = {
             "postgresql": [row[0] for row in self.postgresql.sql("SELECT number FROM public.items", "shop")],
             "mongodb": [document["_id"] for document in shop.items.find()],
@@ -128,6 +127,11 @@ class Site:
         }
         assert all(len(items) == len(set(items)) for items in found.values())
         return {tier: set(map(int, items)) for tier, items in found.items()}
+
+    def collections(self):
+        client = self.servers["mongodb"].client
+        names = set(client.list_database_names()) - {"admin", "config", "local", "ledger"}
+        return [f"{name}.{each}" for name in names for each in client[name].list_collection_names()]
 
     def databases(self):
         return [row[0] for row in self.postgresql.sql("SELECT datname FROM pg_database WHERE datname ~ '^shop'")]
@@ -173,6 +177,9 @@ class Site:
         self.runs += 1
         return f"run-{self.runs:03}"
 
+    def back_up(self):
+        self.run("run")
+
     def make_point(self):
         point = self.point("make", point={"name": self.next_run(), **GROUP}, seconds=300)
         assert not point["problems"]
@@ -180,8 +187,10 @@ class Site:
         return point
 
     def prepare(self, answer):
+        began = time.monotonic()
         while answer["working"]:
             answer = self.ask("follow")
+            print(*(f"  {time.monotonic() - began:3.0f} s {line}" for line in answer["lines"]), sep="\n")
         assert not answer["problem"]
 
     def exchange(self, work):
@@ -225,7 +234,8 @@ class Site:
                 pass
         for folder in (self.directory, self.folder / "first"):
             shutil.rmtree(folder)
-        together({"others": self.create_stores, "postgresql": lambda: postgresql_backups.rebuild(self.postgresql)})
+        self.create_stores()
+        postgresql_backups.rebuild(self.postgresql)
         self.create_repository("first")
         self.directory.mkdir()
         (self.directory / "recovery.json").write_text(json.dumps(dict.fromkeys(DATA)))

@@ -52,11 +52,8 @@ def group_of(project: Project, groups: t.Mapping[str, Group], app: str) -> Group
 
 def in_options(message: str) -> str:
     """Names the command's options in place of the playbook's."""
-    return (
-        message.replace("restore_tier", "TIERS")
-        .replace("restore_only", "--only")
-        .replace("restore_app (--app)", "--app")
-    )
+    message = message.replace("restore_tier", "TIERS").replace("restore_only", "--only")
+    return message.replace("restore_app (--app)", "--app")
 
 
 @click.command()
@@ -135,11 +132,9 @@ def warnings_of(project: Project, inventory: Inventory, options: Options) -> lis
     """Returns whose stores would disagree after a restore by stores. No failure here may hold up a restore."""
     found: list[str] = []
     with contextlib.suppress(Failure, AnsibleError):
-        stores = stores_of(project)
+        stores, now = stores_of(project), time.time()
         for group in shared_data.distinct(shared_data.groups_of(inventory, stores)):
-            if cause := app_restore.disagreement(
-                group, stores, options.tiers, options.only, options.moment, time.time()
-            ):
+            if cause := app_restore.disagreement(group, stores, options.tiers, options.only, options.moment, now):
                 better = project.command(f"restore --app {group['apps'][0]} --to {options.to}")
                 found.append(f"Warning: {cause} {better} takes them all to one moment.")
     return found

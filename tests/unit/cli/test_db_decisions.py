@@ -171,6 +171,7 @@ def test_recovery_points_show_gaps_and_a_repository_that_is_silent(monkeypatch, 
 
     tiers = {"redis": {}, "postgresql": {}}
     platform = types.SimpleNamespace(tiers=tiers, repositories=["", "away"], set_of=tmp_path.joinpath, backup_hosts=())
+    platform.directory = tmp_path
     monkeypatch.setattr(settings.Settings, "load", lambda _file: platform)
     monkeypatch.setattr(repository.Repository, "__init__", lambda self, *more: vars(self).update(is_away=more[-1]))
     monkeypatch.setattr(repository.Repository, "snapshots", snapshots)

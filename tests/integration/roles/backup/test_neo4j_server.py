@@ -72,9 +72,13 @@ def test_a_graph_that_is_written_to_comes_back_as_it_was_at_one_instant(platform
     assert before <= len(batches) <= after and batches == [[number, 100] for number in range(1, len(batches) + 1)]
     assert revived.notes[0].startswith(f"{len(batches) * 200} nodes and {len(batches) * 100} relationships")
 
-    assert code(lambda: neo4j_community.bring(config, ca_file, restored, revived, {"password": "wrong"}, "")) == "REFUSED"
+    def bring(password):
+        with neo4j_community.staged(config, ca_file, restored, revived, {"password": password}, "") as exchange:
+            exchange()
+
+    assert code(lambda: bring("wrong")) == "REFUSED"
     assert len(member.query(BATCHES).rows) == len(written)
-    neo4j_community.bring(config, ca_file, restored, revived, {"password": PASSWORD}, "")
+    bring(PASSWORD)
     assert member.query(BATCHES).rows == batches
     assert member.query("CALL db.index.fulltext.queryNodes('words', '*:*') YIELD node RETURN count(node)").rows == [[len(batches) * 100]]
     member.query(BATCH.format(len(batches) + 1))

@@ -57,6 +57,7 @@ class Sequence:
     def go_on(self, moment=None):
         """Checks the stores while the application is stopped, and starts it."""
         items = self.site.items()
+        assert self.site.collections() == ["shop.items"]
         some, every = set.union(*items.values()), set.intersection(*items.values())
         torn = sorted(some - every - self.torn)
         assert len(torn) <= (1 if moment else 0), f"The stores disagree on {len(torn)} items: {torn[:9]}"
@@ -77,7 +78,7 @@ class Sequence:
             assert not store["restored"] and "restored" not in store["copies"][0]
 
     def do_backup(self):
-        self.note(lambda: self.site.run("run") and None)
+        self.note(self.site.back_up)
         self.site.stop()
         self.go_on()
 
@@ -156,9 +157,12 @@ def test_backups_and_points_of_the_last_release_are_restored(tmp_path):
     with site_in(tmp_path) as site:
         sequence, kept = Sequence(site), []
         site.commit = RELEASE
-        for work in (lambda: [time.sleep(3), site.run("run"), site.run("run")] and None, site.make_point):
+        site.back_up()
+        for work in (site.back_up, site.make_point):
             time.sleep(2)
             site.stop()
+            # Its backup of S3 has what was there two seconds before.
+            time.sleep(4)
             point, items = work(), sequence.live()
             kept.append(Moment(math.ceil(time.time()), items, items, point))
             time.sleep(2)

@@ -92,7 +92,8 @@ class Backups:
     def restore(self, only="", password=PASSWORD):
         revived = self.fetch()
         assert not revived.damaged and not revived.repaired
-        return volumes.bring(self.config, self.ca, self.restored, revived, {"password": password}, only)
+        with volumes.staged(self.config, self.ca, self.restored, revived, {"password": password}, only) as exchange:
+            return exchange()
 
 
 @pytest.fixture

@@ -6,7 +6,7 @@ import time
 import types
 
 import pytest
-from backup_program import Failure, code, part, settings_in, snapshots
+from backup_program import Failure, aside_at, code, into_place, part, settings_in, snapshots
 
 TIERS = ("postgresql", "mongodb", "minio", "redis", "neo4j", "volumes")
 
@@ -18,14 +18,14 @@ class Store:
         self.tier, self.settings = tier, settings_in(home, tiers={tier: {"direct": True}}, repositories=("own",))
         self.spans, self.faults, self.loaded, self.replaced = [(10, 20)], {}, [], []
         self.replays = part("backup.jobs").SYSTEMS[tier].REPLAYS
-        driver = types.SimpleNamespace(REPLAYS=self.replays, check_target=self.check_target, bring=self.bring)
+        driver = types.SimpleNamespace(REPLAYS=self.replays, staged=self.staged)
         monkeypatch.setitem(part("backup.jobs").SYSTEMS, tier, driver)
         restore = part("backup.restore")
         monkeypatch.setattr(restore.Repository, "snapshots", lambda _repository: self.listed())
         monkeypatch.setattr(restore, "bring_back", self.bring_back)
-        monkeypatch.setattr(part("backup.replacement"), "back_up", self.back_up)
-        for module in (restore, part("backup.replacement")):
-            monkeypatch.setattr(module, "scratch_in", lambda _settings: contextlib.nullcontext())
+        monkeypatch.setattr(part("backup.staging"), "back_up", self.back_up)
+        monkeypatch.setattr(part("backup.replacement"), "set_aside", self.set_aside)
+        monkeypatch.setattr(restore, "scratch_in", lambda _settings: contextlib.nullcontext())
 
     def fail(self, step):
         if step in self.faults:
@@ -47,19 +47,21 @@ class Store:
         report = {"moment": self.loaded[-1], "wrong": ["rows differ"] * ("compare" in self.faults), "phases": {}}
         return part("backup.restore").Restored(settings.directory, part("backup_base.containers").Revived("", [], []), report)
 
-    def check_target(self, *_given):
-        self.fail("target")
+    def set_aside(self, settings, _data):
+        part("backup.staging").back_up_live(settings, self.tier)
+        return aside_at({self.tier: self.spans[-1][1]})
 
-    def bring(self, *_given):
-        self.check_target()
-        self.replaced.append(self.loaded[-1])
+    @contextlib.contextmanager
+    def staged(self, *_given):
+        self.fail("target")
+        yield lambda: self.replaced.append(self.loaded[-1])
 
     def check(self, moment=None, **options):
-        checks = part("backup.checks")
-        checks.check_restore(self.settings, checks.Request([self.tier], moment, **options), {self.tier: {}})
+        asked = part("backup.staging").Request([self.tier], moment, **options)
+        part("backup.restore_commands").check(self.settings, asked, {self.tier: {}})
 
     def restore(self, moment=None):
-        part("backup.replacement").into_place(self.settings, [self.tier], moment, {self.tier: {}}, "", True)
+        into_place(self.settings, [self.tier], moment=moment)
 
 
 @pytest.fixture(params=TIERS)
@@ -133,4 +135,4 @@ def test_the_check_of_a_recovery_needs_the_backup_and_not_the_store(store, momen
 
 def test_each_driver_checks_its_store():
     drivers = [*part("backup.jobs").SYSTEMS.values(), part("neo4j.community")]
-    assert [driver.__name__ for driver in drivers if not hasattr(driver, "check_target")] == []
+    assert [driver.__name__ for driver in drivers if not hasattr(driver, "staged")] == []

@@ -7,7 +7,7 @@ import pathlib
 import typing as t
 
 import pytest
-from backup_program import NOW, code, part, settings_in
+from backup_program import NOW, code, into_place, part, settings_in
 
 
 def changes(*words: str) -> list[dict[str, t.Any]]:
@@ -138,7 +138,7 @@ def test_only_enterprise_has_a_backup_and_the_graph_no_ledger(
     settings = settings_in(tmp_path, tiers={"neo4j": {"edition": edition}, "mongodb": {}, "api": {}})
     monkeypatch.setattr(jobs.mongodb, "enter", lambda *_arguments: entered.append("mongodb"))
     assert (jobs.backed_up(settings), jobs.enter(settings), entered) == (expected, {}, ["mongodb"])
-    assert code(lambda: part("backup.replacement").into_place(settings, ["mongodb", "neo4j"], None, {}, "", True)) == "FOLLOWS"
+    assert code(lambda: into_place(settings, ["mongodb", "neo4j"])) == "FOLLOWS"
 
 
 def test_report_says_how_far_the_graph_reaches(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -192,7 +192,7 @@ def test_a_direct_graph_is_backed_up_and_recovered_by_itself(tmp_path, edition) 
         assert bool(jobs.deferred(settings, "neo4j")) == waits
     documents = restore.Restored(tmp_path, None, {})
     assert (part("backup.drill").build_graph(settings, {"mongodb": documents}, None), documents.report) == (part("neo4j.backup").Graph(), {})
-    assert code(lambda: part("backup.replacement").into_place(settings, ["neo4j"], None, {}, "Person", True)) == "WHOLE"
+    assert code(lambda: into_place(settings, ["neo4j"], only="Person")) == "WHOLE"
 
 
 def test_a_copy_of_a_graph_that_lacks_a_part_is_named(tmp_path) -> None:

@@ -217,12 +217,12 @@ def test_no_graph_is_replaced_below_a_running_server(member):
 @pytest.mark.parametrize(
     ("asked", "waiting", "code"),
     [
-        ({"do": "restore", "password": "wrong"}, False, "REFUSED"),
-        ({"do": "restore"}, False, "REFUSED"),
+        ({"do": "stage", "password": "wrong"}, False, "REFUSED"),
+        ({"do": "stage"}, False, "REFUSED"),
         ({"do": "remove"}, False, "REFUSED"),
         ({"do": "copy"}, False, "GONE"),
         ({"do": "copy"}, True, "BUSY"),
-        ({"do": "restore", "password": "password"}, True, "BUSY"),
+        ({"do": "stage", "password": "password"}, True, "BUSY"),
     ],
 )
 def test_requests_that_a_member_refuses(member, asked, waiting, code):

@@ -15,8 +15,14 @@ import typing as t
 from unittest import mock
 
 import pytest
-from backup_program import NOW, Failure, code, part, settings_in, snapshots
-from plays import write_files
+from backup_program import NOW, Failure, aside_at, code, into_place, part, settings_in, snapshots
+
+
+def driver_with(bring):
+    """A test may replace its `bring`."""
+    driver = types.SimpleNamespace(bring=bring)
+    driver.staged = lambda *_given: contextlib.nullcontext(driver.bring)
+    return driver
 
 
 def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path) -> None:
@@ -40,7 +46,7 @@ def test_a_damaged_copy_is_told_of_and_the_next_one_taken(tmp_path: pathlib.Path
 def test_a_moment_out_of_reach_is_known_before_a_recovery(tmp_path, monkeypatch, tier, reached):
     stored, last_writes = snapshots((10, 20), (30, 40))
     copies = [(None, stored)]
-    monkeypatch.setattr(part("backup.replacement"), "store_rest", lambda *_arguments: copies.append((None, last_writes)))
+    monkeypatch.setattr(part("backup.recovering"), "store_rest", lambda *_arguments: copies.append((None, last_writes)))
     monkeypatch.setattr(part("backup.restore"), "everywhere", lambda _settings, _tier: (copies, []))
     settings = settings_in(tmp_path, tiers={tier: {}})
     for moment in (5, 15, 25, 35, 50):
@@ -159,13 +165,13 @@ def test_a_restore_that_was_interrupted_is_repeated_from_the_same_backup(engine:
             raise KeyboardInterrupt
 
     monkeypatch.setattr(restore, "find", find)
-    monkeypatch.setitem(part("backup.jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=bring))
+    monkeypatch.setitem(part("backup.jobs").SYSTEMS, "minio", driver_with(bring))
     bring_back = restore.bring_back
     monkeypatch.setattr(restore, "bring_back", lambda *given: bring_back(*given)._replace(report={"moment": NOW, "wrong": [], "phases": {}}))
     settings = settings_in(tmp_path, tiers={"minio": {}})
 
     def again() -> None:
-        part("backup.replacement").into_place(settings, ["minio"], None, {"minio": {}}, "", False)
+        into_place(settings, ["minio"], safety=False)
 
     with pytest.raises(KeyboardInterrupt):
         again()
@@ -187,21 +193,26 @@ def placed(engine: Engine, tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPat
         done.append(f"back up {tier}")
         return {"kept": 1}
 
+    def set_aside(_settings, data):
+        done.append(f"set aside {' '.join(data)}")
+        return aside_at(dict.fromkeys(data, next(copies)))
+
+    copies = itertools.count(101)
     monkeypatch.setattr(restore, "find", find)
-    monkeypatch.setattr(part("backup.replacement"), "back_up", back_up)
+    monkeypatch.setattr(part("backup.staging"), "back_up", back_up)
+    monkeypatch.setattr(part("backup.replacement"), "set_aside", set_aside)
     monkeypatch.setattr(
         restore,
         "bring_back",
         lambda *_given: restore.Restored(tmp_path, part("backup_base.containers").Revived("", [], []), {"moment": NOW, "wrong": [], "phases": {}}),
     )
     for tier in ("minio", "redis"):
-        monkeypatch.setitem(part("backup.jobs").SYSTEMS, tier, types.SimpleNamespace(bring=lambda *_given, tier=tier: done.append(f"bring {tier}")))
+        monkeypatch.setitem(part("backup.jobs").SYSTEMS, tier, driver_with(lambda tier=tier: done.append(f"bring {tier}")))
 
     def place(tiers: list[str], moment: float | None = None, only: str = "", safety: bool = False, recovers: bool = False) -> list[str]:
         done.clear()
-        part("backup.replacement").into_place(
-            settings_in(tmp_path, tiers={"minio": {}, "redis": {}}), tiers, moment, {"minio": {}, "redis": {}}, only, safety, recovers
-        )
+        settings = settings_in(tmp_path, tiers={"minio": {}, "redis": {}})
+        into_place(settings, tiers, moment=moment, only=only, safety=safety, recovers=recovers)
         return list(done)
 
     return place
@@ -231,7 +242,7 @@ def test_what_a_recovery_has_brought_back_is_restored_from_its_newest_backup(
         raise Failure("FAILED", "It does not answer.")
 
     with monkeypatch.context() as patched:
-        patched.setitem(part("backup.jobs").SYSTEMS, "redis", types.SimpleNamespace(bring=fail))
+        patched.setitem(part("backup.jobs").SYSTEMS, "redis", driver_with(fail))
         assert code(lambda: placed(["minio", "redis"], recovers=True)) == "FAILED"
     assert placed(["minio"]) == ["find minio newest", "bring minio"]
     assert placed(["redis"]) == ["find redis 20", "bring redis"]
@@ -247,7 +258,7 @@ def test_a_recovery_whose_end_failed_is_forgotten_once_backups_go_on(tmp_path: p
 
 
 def test_a_copy_of_what_is_replaced_may_reach_to_the_moment_that_was_named(placed: t.Callable[..., list[str]]) -> None:
-    assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "bring redis"]
+    assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "set aside redis", "bring redis"]
 
 
 @pytest.mark.parametrize(
@@ -260,19 +271,12 @@ def test_a_copy_of_what_is_replaced_may_reach_to_the_moment_that_was_named(place
     ],
 )
 def test_a_repeated_restore_has_the_first_undo(placed, tmp_path, monkeypatch, first_end, attempts, undo, found):
-    replacement, settings = part("backup.replacement"), settings_in(tmp_path)
-    copies, find = itertools.count(101), mock.Mock(wraps=part("backup.restore").find)
-
-    def back_up(_settings, tier):
-        write_files(tmp_path, {str(settings.set_of(tier).with_suffix(".json")): {"end": next(copies)}})
-        return {"kept": 1}
-
-    monkeypatch.setattr(replacement, "back_up", back_up)
+    settings, find = settings_in(tmp_path), mock.Mock(wraps=part("backup.restore").find)
     monkeypatch.setattr(part("backup.restore"), "find", find)
     part("backup.jobs").SYSTEMS["redis"].bring = mock.Mock(side_effect=[first_end, None])
     for name in attempts.split():
         with contextlib.suppress(KeyboardInterrupt, Failure):
-            report = replacement.into_place(settings, ["redis"], None, {"redis": {}}, "", True, name=name)
+            report = into_place(settings, ["redis"], name)
     assert (report["redis"]["undo_to"], [call.args[2] for call in find.call_args_list]) == (undo, [None, found])
 
 
@@ -289,7 +293,6 @@ def test_a_repeated_restore_has_the_first_undo(placed, tmp_path, monkeypatch, fi
 def test_the_name_of_the_aside_point(engine, tmp_path, monkeypatch, known, aside, resumes, added, undo):
     module, point = part("backup.point_return"), {"name": "r1", "apps": ["shop"], "data": {}}
     kept = [*({**point, "name": name, "undo": name, "returned_to": "r1"} for name in known), point]
-    monkeypatch.setattr(module, "prepare", lambda *given: ({**given[2], "returned_to": "r1"}, {}, {}))
     monkeypatch.setattr(module.points, "load", lambda _settings: list(kept))
     monkeypatch.setattr(module.points, "add", lambda _settings, new: kept.insert(0, new))
     answer = module.return_to(settings_in(tmp_path), point, {**point, "name": "r3", **aside}, resumes, {})
@@ -300,20 +303,20 @@ def test_a_refused_restore_names_the_backup_that_its_safety_copy_has_displaced(p
     def refuse(*_given):
         raise Failure("NOT_THERE", "No such bucket.")
 
-    monkeypatch.setitem(part("backup.jobs").SYSTEMS, "minio", types.SimpleNamespace(bring=refuse))
+    monkeypatch.setitem(part("backup.jobs").SYSTEMS, "minio", driver_with(refuse))
     with pytest.raises(Failure, match="^NOT_THERE: No such bucket.*restore_to=1970-01-01T00:00:20Z for minio"):
         placed(["minio"], only="typo", safety=True)
 
 
-def test_a_store_without_a_log_is_backed_up_again_right_before_it_is_replaced(placed):
+def test_a_store_without_a_log_is_backed_up_right_before_it_is_replaced(placed):
     part("backup.jobs").SYSTEMS["redis"].REPLAYS = False
-    assert placed(["redis"], 15, safety=True) == ["back up redis", "find redis 15", "back up redis", "bring redis"]
+    assert placed(["redis"], 15, safety=True) == ["find redis 15", "set aside redis", "bring redis"]
 
 
 @pytest.mark.parametrize(("without", "skipped"), [({"volumes"}, ["volumes"]), ({"volumes", "redis"}, []), (set(), [])])
 def test_a_recovery_skips_volumes_only_if_the_backups_are_from_before_they_had_any(tmp_path, monkeypatch, without, skipped):
-    monkeypatch.setattr(part("backup.replacement"), "never_backed_up", lambda _settings, tier: tier in without)
-    assert list(part("backup.replacement").begin_recovery(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
+    monkeypatch.setattr(part("backup.recovering"), "never_backed_up", lambda _settings, tier: tier in without)
+    assert list(part("backup.recovering").begin(settings_in(tmp_path, tiers={"redis": {}, "volumes": {}}), ["redis", "volumes"])) == skipped
 
 
 def interrupt(*_given):

@@ -50,12 +50,10 @@ def test_whom_the_queue_is_read_from(monkeypatch: pytest.MonkeyPatch, replicas: 
                 return {"master_repl_offset": 110}
             return {"master_link_status": replicas[self.name][0], "slave_repl_offset": replicas[self.name][1]}
 
-    redis = part("redis.backup")
+    redis = part("redis.dumping")
     monkeypatch.setattr(redis, "PATIENCE", 0)
-    monkeypatch.setattr(redis, "members", lambda *_arguments: (("a", 1), [(name, 1) for name in replicas]))
-    monkeypatch.setattr(redis, "connect", lambda _config, _ca_file, address: Member(address[0]))
     try:
-        found = redis.source({}, "")[0]
+        found = redis.source(Member("a"), list(map(Member, replicas))).name
     except Failure as exc:
         found = exc.code
     assert found == expected

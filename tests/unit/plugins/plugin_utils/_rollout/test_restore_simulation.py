@@ -15,11 +15,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.res
 
 ONE_STORE, TWO_STORES = {"tier": "mongodb"}, {"tier": "mongodb,redis"}
 RUNS = {"two stores": ("restore", TWO_STORES), "rollback": ("roll_back", {}), "one store": ("restore", ONE_STORE)}
+RUNS["application"] = ("restore", {"app": "web"})
 TROUBLES = ("", "damaged", "no room", "breaks")
 
 
 @pytest.mark.parametrize(("trouble", "off"), [*((trouble, "") for trouble in TROUBLES), ("", "b"), ("breaks", "b")])
-@pytest.mark.parametrize("run", ["two stores", "rollback"])
+@pytest.mark.parametrize("run", ["two stores", "rollback", "application"])
 def test_a_fault_at_every_call(run, trouble, off):
     """The random histories have the restore of one store."""
     assert with_every_fault(*RUNS[run], trouble, off) >= 24
@@ -40,6 +41,7 @@ def test_a_member_that_cannot_be_stopped_keeps_the_data_as_they_are(run):
     world = World()
     assert "could not be stopped: It has failed" in Attempt(world, *RUNS[run], "fail", at).run.problems()[0]
     assert world.serves() and set(world.data.values()) == {LIVE}
+    assert "platform-backup cancel" in [call.command for call in Attempt(World(), *RUNS[run], "fail", at).calls]
 
 
 def test_only_the_users_of_a_half_replaced_store_stay_held():
@@ -56,6 +58,24 @@ def test_a_second_failure_does_not_start_what_the_first_has_left_held(run):
     world.trouble = "no room"
     Attempt(world, *RUNS[run])
     assert HALF in world.data.values() and world.held
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_the_restored_data_are_backed_up_once_the_site_is_open(run):
+    world = World()
+    calls = Attempt(world, *RUNS[run]).calls
+    at = next(number for number, call in enumerate(calls) if "after-restore" in call.command)
+    assert set(world.backed_up.values()) == {RESTORED}
+    world = World()
+    Attempt(world, *RUNS[run], "kill", at)
+    assert world.serves()
+
+
+def test_the_restore_of_an_application_holds_those_that_share_its_data():
+    world = World()
+    made = Attempt(world, *RUNS["application"])
+    assert set(world.followed) == {"neo4j", "after_restore", "web", "job"} and world.data["redis"] == LIVE
+    assert "This returns the data of web, job to 1970-01-01T00:00:01Z" in str([call.arguments for call in made.calls])
 
 
 def test_the_graph_is_rebuilt_before_the_applications_start():
