@@ -14,6 +14,7 @@ author:
 description:
   - Private to the collection's playbooks, and may change.
   - It keeps the newer copy of the record, and begins or ends the holds of applications as that copy says.
+  - It restarts the member of a singleton that becomes active or a standby.
 extends_documentation_fragment:
   - novacorrente.platform.attributes
   - novacorrente.platform.root
@@ -75,16 +76,30 @@ histories:
   type: dict
 """
 
+import functools
 import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import EngineError
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation, stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation, singletons, stored
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, as_json
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import PROXY
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+
+
+def restart(root: str, name: str) -> None:
+    """Restarts an application's running containers, and ends the run of a job. Raises EngineError."""
+    stopped = docker.run("stop", singletons.job_container(name))
+    if stopped.code and "no such container" not in stopped.err.lower():
+        raise docker.EngineError(f"docker stop failed: {stopped.err.strip()}")
+    for each in Engine(Releases(root, name), False).containers():
+        if each.state in ("running", "restarting") and each.service != PROXY:
+            docker.output("restart", each.name)
 
 
 def act(params: t.Mapping[str, t.Any], check: bool) -> dict[str, t.Any]:
@@ -101,6 +116,7 @@ def act(params: t.Mapping[str, t.Any], check: bool) -> dict[str, t.Any]:
     # A run that has lost the lock must not touch the holds of the next one.
     if not check and "desired" not in found:
         found["changed"] = holds.apply(root, desired, params["closes"], params["resumed"])
+        found["changed"] |= singletons.apply(root, desired, params["host"], functools.partial(restart, root))
     seen = observation.observe(root, desired, params["apps"])
     if params["histories"]:
         found["histories"] = {name: observation.history_of(root, name) for name in seen.members}
@@ -127,7 +143,7 @@ def main() -> None:
             disks.use_reserves(module.params["root"])
             Journal(module.params["root"]).claim()
         result = act(module.params, module.check_mode)
-    except (EngineError, OSError) as error:
+    except (docker.EngineError, OSError) as error:
         module.fail_json(msg=str(error))
     module.exit_json(**result)
 

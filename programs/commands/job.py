@@ -18,8 +18,9 @@ import typing as t
 import zoneinfo
 
 from ...plugins.module_utils._base import docker, files
-from ...plugins.module_utils._desired import stored
+from ...plugins.module_utils._desired import singletons, stored
 from ...plugins.module_utils._desired.holds import HELD
+from ...plugins.module_utils._desired.model import ACTIVE, Desired
 from ...plugins.module_utils._host import moves
 
 SETTINGS = "/etc/platform-jobs"
@@ -27,6 +28,8 @@ METRICS = "/var/lib/platform-exporter/metrics"
 UNITS = "/etc/systemd/system"
 # The 29th of February falls on a given weekday once in 28 years, or in 40 across a century.
 LONGEST_DAYS = 41 * 366
+# How long a singleton's run waits for the healer to confirm its host, as after a boot.
+CONFIRM_SECONDS = 300
 
 
 def next_run(schedule: t.Mapping[str, t.Any], zone: str, after: float) -> float:
@@ -67,8 +70,21 @@ class Job:
 
     def clear(self) -> None:
         """Stops and removes the containers of a run, the job's before its proxy."""
-        for words in (["stop", f"{self.project}-app"], ["rm", "--volumes", f"{self.project}-app"], ["compose", "--project-name", self.project, "down"]):
+        name = singletons.job_container(self.name)
+        for words in (["stop", name], ["rm", "--volumes", name], ["compose", "--project-name", self.project, "down"]):
             docker.run(*words)
+
+    def is_standby(self, seconds: float = 0) -> bool:
+        """Returns whether the job is a singleton that must not run here. The active host waits for its role."""
+        root, deadline = self.settings()["root"], time.monotonic() + seconds
+        while (app := Desired.of(stored.read(root)).apps.get(self.name)) and app.singleton:
+            if app.active != stored.host_name(root):
+                return True
+            is_active = singletons.role_of(root, self.name) == ACTIVE
+            if is_active or time.monotonic() >= deadline:
+                return not is_active
+            time.sleep(1)
+        return False
 
     def enable(self) -> int:
         self.record_next()
@@ -88,12 +104,21 @@ class Job:
             print(f"This run is left out, because the job {cause}. {stored.ADVICE}")
             return 0
         self.clear()
+        if self.is_standby(CONFIRM_SECONDS):
+            print("This run is left out, because the job is a singleton and this host is a standby.")
+            return 0
         # Not through the link: a rollout may move it while the job runs.
         file = os.path.realpath(os.path.join(self.settings()["root"], self.name, "current", "job.yml"))
-        return docker.start("compose", "--project-name", self.project, "--file", file, "run", "--name", f"{self.project}-app", "-T", "app").wait()
+        words = ["run", "--name", singletons.job_container(self.name), "-T", "app"]
+        return docker.start("compose", "--project-name", self.project, "--file", file, *words).wait()
 
     def finish(self) -> int:
         self.clear()
+        if self.is_standby():
+            # The results are those of the active host.
+            pathlib.Path(self.metrics).unlink(missing_ok=True)
+            self.record_next()
+            return 0
         self.record(last_success=os.environ.get("SERVICE_RESULT") == "success", last_end_timestamp_seconds=time.time())
         return 0
 

@@ -39,7 +39,8 @@ def keep_stopped(fence: Fence, data_root: str) -> None:
 def main(arguments: argparse.Namespace) -> None:
     fence = Fence(files.read_json(arguments.settings), Engine())
     deadline = time.monotonic() + ASKING_SECONDS
-    while not fence.learn() and time.monotonic() < deadline:
+    while not (has_majority := fence.learn()) and time.monotonic() < deadline:
         time.sleep(0.5)
     if fence.copy:
         keep_stopped(fence, files.read_json(DAEMON_SETTINGS, {}).get("data-root", "/var/lib/docker"))
+        fence.hold_singletons(has_majority)

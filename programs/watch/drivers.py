@@ -147,6 +147,9 @@ def relay(server: Server) -> Samples:
     if not server.service:
         yield from metrics.parse(web.fetch("127.0.0.1", server.port, "/metrics"), server.keep)
         return
+    # The standby of a singleton serves nothing.
+    if (server.root / "current/config/singleton.sh").exists() and not (server.root / "singleton/active").exists():
+        return
     services = [server.service, *(f"{server.service}{number}" for number in range(2, server.replicas + 1))]
     errors, has_answer = [], False
     for each in server.engine.members():

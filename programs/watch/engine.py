@@ -46,11 +46,11 @@ class Engine:
         with self.opened("POST", f"/containers/{container}/restart", timeout=seconds + 60, t=seconds):
             pass
 
-    def stop(self, container: str) -> None:
-        """It gets its own time to stop. The engine then does not start it at the next boot either."""
+    def stop(self, container: str, seconds: int = 0) -> None:
+        """By default it gets its own time to stop. The engine then does not start it at the next boot either."""
         with contextlib.suppress(FileNotFoundError):
             inspected = self.get(f"/containers/{container}/json")
-            seconds = inspected["Config"].get("StopTimeout") or 10
+            seconds = seconds or inspected["Config"].get("StopTimeout") or 10
             if inspected["State"]["Running"]:
                 with self.opened("POST", f"/containers/{container}/stop", timeout=seconds + 60, t=seconds):
                     pass

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gets the record of what should run from the lock hosts, stops what it does not allow, and follows its holds."""
+"""Gets the record of what should run from the lock hosts, stops what it does not allow, and follows its holds.
+
+It also keeps a singleton active only while the lock hosts confirm that.
+"""
 
 from __future__ import annotations
 
@@ -14,8 +17,8 @@ import typing as t
 
 from ...plugins.module_utils._base import locks, web
 from ...plugins.module_utils._base.files import Json
-from ...plugins.module_utils._desired import holds, reconcile, stored
-from ...plugins.module_utils._desired.model import Desired
+from ...plugins.module_utils._desired import holds, reconcile, singletons, stored
+from ...plugins.module_utils._desired.model import ACTIVE, Desired
 from ...plugins.module_utils._release.model import LABEL_RELEASE, PROXY
 from . import healing, peers
 from .engine import ONE_OFF, SERVICE, TIER, Engine
@@ -30,6 +33,8 @@ class Fence:
         self.settings, self.engine = settings, engine
         self.host, self.root = settings["host"], settings["root"]
         self.copy = stored.read(self.root)
+        # When this program has started, and when it last began to read a majority of the lock hosts with success.
+        self.started, self.confirmed = time.monotonic(), float("-inf")
 
     def known(self) -> Json:
         """Returns the newest copy. The one in memory counts too, since a full disk may not take it."""
@@ -37,7 +42,7 @@ class Fence:
 
     def learn(self) -> bool:
         """Returns whether a majority of the lock hosts was read. Each run has written on one of those."""
-        lock_hosts = self.settings["lock_hosts"]
+        lock_hosts, began = self.settings["lock_hosts"], time.monotonic()
         reports = peers.reports_of(self.settings, [host for host in lock_hosts if host != self.host])
         self.copy = stored.newest(self.known(), *(report.get("desired", {}) for report in reports.values()))
         try:
@@ -45,7 +50,10 @@ class Fence:
                 stored.store(self.root, self.copy)
         except OSError as error:
             log.error("The record of what should run cannot be stored: %s", error)
-        return healing.has_majority(lock_hosts, [self.host, *reports])
+        has_majority = healing.has_majority(lock_hosts, [self.host, *reports])
+        if has_majority:
+            self.confirmed = began
+        return has_majority
 
     def cause(self, labels: t.Mapping[str, str], desired: Desired | None = None) -> str:
         """Returns why a container must not run. Each counts with its own release, since two run during a switch."""
@@ -98,11 +106,41 @@ class Fence:
             with concurrent.futures.ThreadPoolExecutor(len(members) or 1) as pool:
                 list(pool.map(self.stop_member, members.values()))
 
+    def restart(self, name: str) -> None:
+        """Restarts an application's running containers, and ends the run of a job."""
+        log.warning("Restarting %s, whose role as a singleton changes.", name)
+        self.engine.stop(singletons.job_container(name), singletons.STOP_SECONDS)
+        for each in self.engine.listed():
+            labels = each["Labels"]
+            if labels.get(TIER) == name and labels.get(SERVICE) != PROXY and each["State"] not in STOPPED:
+                self.engine.restart(each["Id"], singletons.STOP_SECONDS)
+
+    def follow_singletons(self, busy: threading.Lock) -> None:
+        """Gives each singleton its role. Without a majority none stays active, since a run may have moved it."""
+        now = time.monotonic()
+        is_confirmed = now - self.confirmed < singletons.LEASE_SECONDS
+        if not is_confirmed and now - self.started < singletons.LEASE_SECONDS:
+            return
+        host = self.host if is_confirmed else ""
+        if singletons.due(self.root, Desired.of(self.known()), host):
+            with busy, self.claimed():
+                singletons.apply(self.root, Desired.of(self.known()), host, self.restart)
+
+    def hold_singletons(self, has_majority: bool) -> None:
+        """Keeps the singletons that may have moved from starting with the engine. The healer starts the others."""
+        for name, role in singletons.due(self.root, Desired.of(self.known()), self.host if has_majority else "").items():
+            singletons.begin(self.root, name, role)
+
     def samples(self) -> list[Sample]:
         desired = Desired.of(self.known())
         fenced = stored.fenced(self.root, desired, self.host)
         behind = [app for app in fenced if fenced[app] != reconcile.MOVED and app not in desired.held]
-        return [Sample("platform_member_behind", 1, {"tier": app}) for app in behind]
+        found = [Sample("platform_member_behind", 1, {"tier": app}) for app in behind]
+        for name, app in desired.apps.items():
+            if app.singleton:
+                is_active = singletons.role_of(self.root, name) == ACTIVE
+                found.append(Sample("platform_singleton_active", is_active, {"tier": name}))
+        return found
 
     def watch(self, busy: threading.Lock) -> t.NoReturn:
         """Runs in its own thread, so that a slow health check does not delay it."""
@@ -111,6 +149,7 @@ class Fence:
                 self.learn()
                 self.follow_holds(busy)
                 self.enforce(busy)
+                self.follow_singletons(busy)
             except web.FAILURES as error:
                 log.error("The comparison with the record failed: %s", error)
             except Exception:  # the thread must outlive any answer of a peer or the engine

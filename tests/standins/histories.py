@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Random histories of operations on one platform, and the promises that have to hold after each.
 
-    python tests/standins/histories.py FIRST_SEED COUNT
+    python tests/standins/histories.py FIRST_SEED COUNT [PLATFORM]
 
 A step is likely when the state invites it. A history that breaks a promise is shrunk, and printed.
 """
@@ -38,7 +38,11 @@ PLATFORMS = {
     "three hosts with a job": ("abc", {"web": "ab", "job": "c"}),
     "three hosts with a graph": ("abc", {"web": "bc", "applier": "abc"}),
 }
-PLACES = {"web": ("ab", "bc", "abc"), "job": ("a", "b", "c")}
+# A seed chooses among these. Tests know seeds by their faults, so a further platform has to be asked for by name.
+DRAWN = list(PLATFORMS)
+SINGLETON = "three hosts with a singleton"
+PLATFORMS[SINGLETON] = "abc", {"web": "bc", "beat": "ab"}
+PLACES = {"web": ("ab", "bc", "abc"), "job": ("a", "b", "c"), "beat": ("a", "c", "ab", "bc", "abc")}
 BAD = (CRASHES, ERRS, HALF)
 INVITED = {"off": ("release", "rollback"), "rollback": ("on", "teammate"), "on": ("deploy", "data"), "data": ("undo",)}
 # The calls at which a fault strikes. The empty word stands for any call.
@@ -123,6 +127,10 @@ class World:
     def running(self):
         return {app: {each.version for host in self.on for each in host.running(app)} for app in self.placement}
 
+    def ticking(self):
+        """Returns the hosts on which the singleton's command runs."""
+        return [host.name for host in self.on if any(each.ticks for each in host.running("beat"))]
+
     def faults(self, idle=(), removes=True):
         """Returns what is wrong on the hosts that are on, without a look at the record."""
         found = [f"{app} runs {sorted(versions)}" for app, versions in self.running().items() if len(versions) > 1]
@@ -136,6 +144,9 @@ class World:
                     found.append(f"{app} on {host.name} has not exactly one healthy container")
                 elif removes and host.name not in hosts and host.running(app):
                     found.append(f"{app} runs on {host.name} too")
+        can_tick = any(host.name in self.placement.get("beat", "") for host in self.on)
+        if can_tick and "beat" not in idle and not self.ticking():
+            found.append("beat runs nowhere")
         return found + ["the data are half replaced"] * self.backups.is_half
 
     def status(self):
@@ -157,6 +168,7 @@ class World:
 
     def check_members(self):
         """After each call. A job only has a container that waits, and its marks keep it from running."""
+        promise(len(self.ticking()) <= 1, f"The singleton runs on {self.ticking()}.")
         for host in self.on:
             for each in host.containers.values():
                 if each.runs and each.tier != "job" and host.name in self.placement[each.tier]:
@@ -197,6 +209,10 @@ class World:
         if made.succeeded:
             # A run only warns of a stopped member if it is about other applications, and of one to remove.
             left = self.faults(idle=self.placement.keys() - checkout.tiers.keys(), removes=playbook == "deploy")
+            # Only a deployment moves a singleton, and only off a host that was off when it began.
+            if "beat runs nowhere" in left and (playbook != "deploy" or made.has_struck):
+                promise(any("beat " in each for each in made.engine.warnings), "Nobody is told of the singleton.")
+                left.remove("beat runs nowhere")
             promise(not left, f"A run has succeeded, and {left}.")
             is_known = all(self.running().values()) and (self.known or playbook != "restore")
             self.known = self.running() if is_known and (self.known or playbook != "roll_back") else None
@@ -413,10 +429,10 @@ def shrunk(fails, steps):
     return steps
 
 
-def try_seed(new_world, seed):
+def try_seed(new_world, seed, platform=""):
     """Returns the shortest form of the seed's history and the promise that it breaks, or nothing."""
     chance, taken = random.Random(seed), []
-    platform = chance.choice(list(PLATFORMS))
+    platform = platform or chance.choice(DRAWN)
 
     def steps(world):
         for _number in range(chance.randint(4, 9)):
@@ -430,15 +446,15 @@ def try_seed(new_world, seed):
     return f"Seed {seed}, {platform}: {'; '.join(map(str, shortest))}\n    {fails(shortest)}"
 
 
-def failures(seeds):
+def failures(seeds, platform=""):
     with laboratory() as new_world:
-        yield from filter(None, (try_seed(new_world, seed) for seed in seeds))
+        yield from filter(None, (try_seed(new_world, seed, platform) for seed in seeds))
 
 
 if __name__ == "__main__":
     first, count = map(int, sys.argv[1:3])
     found = 0
-    for failure in failures(range(first, first + count)):
+    for failure in failures(range(first, first + count), *sys.argv[3:]):
         found += 1
         print(failure, flush=True)
     print(f"{found} of {count} histories have failed. {count * 60 / time.process_time():.0f} a processor minute.")

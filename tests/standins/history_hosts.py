@@ -38,6 +38,8 @@ class Container:
     version: str
     started: float
     runs: bool = True
+    # It has found its host active when it started, as config/singleton.sh does.
+    ticks: bool = False
 
     @property
     def labels(self):
@@ -102,20 +104,27 @@ class Host:
         fence.learn()
         fence.follow_holds(busy)
         fence.enforce(busy)
+        fence.follow_singletons(busy)
 
     def boot(self):
         """As programs/watch/before_docker.py. The engine starts what ran when the host went off."""
         self.is_on, fence = True, self.fence()
-        fence.learn()
-        for each in self.containers.values():
+        fence.hold_singletons(fence.learn())
+        for name, each in self.containers.items():
             each.runs = each.runs and not fence.cause(each.labels)
+            self.restart(name)
 
     def listed(self):
         states = {True: "running", False: "exited"}
         return [{"Id": name, "State": states[one.runs], "Labels": one.labels} for name, one in self.containers.items()]
 
-    def stop(self, name):
-        self.containers[name].runs = False
+    def stop(self, name, _seconds=0):
+        if name in self.containers:
+            self.containers[name].runs = False
+
+    def restart(self, name, _seconds=0):
+        own = self.containers[name]
+        own.ticks = pathlib.Path(self.root, own.tier, "singleton/active").exists()
 
     # Docker
 
@@ -154,7 +163,11 @@ class Host:
         own = self.containers[project]
         if not own.runs:
             own.runs, own.started = not own.version.endswith(CRASHES), time.time()
+            self.restart(project)
             self.world.has_started(self.name, own)
+
+    def docker_restart(self, names):
+        self.restart(*names)
 
     def docker_stop(self, names):
         for name in names:

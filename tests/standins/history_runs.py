@@ -36,6 +36,7 @@ GRAPH = "neo4j"
 APPS = {
     "web": {"port": 80, "routes": ["/"], "uses": [STORE], "before_deploy": "migrate"},
     "job": {"schedule": "0 3 * * *", "uses": [STORE]},
+    "beat": {"singleton": True, "uses": [STORE]},
     "applier": {"strategy": "stop_first", "uses": [STORE, GRAPH]},
 }
 PASS = {"verdict": "pass", "elapsed": 0, "observed": {"evidence": "None failed."}, "reasons": []}

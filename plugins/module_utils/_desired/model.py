@@ -17,6 +17,8 @@ from .._base.files import Json
 RESTORE, ROLLBACK = "restore", "rollback"
 # The phases of an operation on data. Only in the second one may the data be half replaced.
 CLOSING, REPLACING, STARTING, OPENING = "closing", "replacing", "starting", "opening"
+# The roles of a singleton's member. While it changes, its command may run.
+ACTIVE, CHANGING, STANDBY = "active", "changing", ""
 
 Kind = t.TypeVar("Kind")
 
@@ -63,6 +65,9 @@ class App:
     # The generations at which its data were last replaced, and at which this entry last changed.
     epoch: float = 0
     changed: float = 0
+    # The command of a singleton runs only on the active host. There is none during a move.
+    singleton: bool = False
+    active: str = ""
 
     @property
     def current(self) -> ReleaseSet | None:
@@ -158,6 +163,8 @@ class Member:
     started: dict[str, float] = dataclasses.field(default_factory=dict)
     # The releases that are on the host.
     stored: list[str] = dataclasses.field(default_factory=list)
+    # It counts only for a singleton.
+    role: str = STANDBY
 
 
 @dataclasses.dataclass

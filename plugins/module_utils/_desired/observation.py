@@ -12,7 +12,7 @@ from .._base import docker
 from .._base.files import Json
 from .._release.model import LABEL_TIER, Container, Seen, Wanted, faults, parse_containers
 from .._release.on_disk import Releases
-from . import holds, reconcile, stored
+from . import holds, reconcile, singletons, stored
 from .model import Desired, Host, Member, as_json
 
 
@@ -28,6 +28,7 @@ def member_of(root: str, name: str, containers: t.Sequence[Container]) -> Member
         switching=releases.switch.rollback_target() is not None,
         started=stored.started(releases),
         stored=sorted(each for each in os.listdir(releases.folder) if not each.startswith(".")),
+        role=singletons.role_of(root, name),
     )
 
 
@@ -62,5 +63,8 @@ def for_status(root: str) -> Json:
     except docker.EngineError:
         return {}
     is_plain = all(app.current and not app.current.pending and not app.coming for app in desired.apps.values())
-    in_line = is_plain and not reconcile.reconcile(desired, {stored.host_name(root): seen})
+    host = stored.host_name(root)
+    # Only the answers of the other hosts show whether a singleton runs there.
+    is_standby = any(app.singleton and app.active != host for app in desired.apps.values())
+    in_line = is_plain and not is_standby and not reconcile.reconcile(desired, {host: seen})
     return {"desired": copy, "observed": as_json(seen), "in_line": in_line}

@@ -14,7 +14,7 @@ import typing as t
 
 from .._base.files import Json
 from .._release.model import same_containers
-from .model import CLOSING, OPENING, REPLACING, App, Desired, Host, Member, Operation, ReleaseSet
+from .model import ACTIVE, CLOSING, OPENING, REPLACING, STANDBY, App, Desired, Host, Member, Operation, ReleaseSet
 
 # A member has to start, to stop, or to go. The members of an application have to get one release.
 START, FENCE, REMOVE, UNIFY = "start", "fence", "remove", "unify"
@@ -22,6 +22,8 @@ START, FENCE, REMOVE, UNIFY = "start", "fence", "remove", "unify"
 CLOSE, OPEN, RESUME = "close", "open", "resume"
 # An operation has to be repeated. Derived data have to be rebuilt.
 FINISH, REBUILD = "finish", "rebuild"
+# A singleton needs another host.
+MOVE = "move"
 
 MISSED_ROLLOUT, MISSED_RESTORE = "has missed a rollout", "was not started after a restore of its data"
 MOVED = "was moved off this host, or removed"
@@ -103,6 +105,18 @@ def of_members(name: str, app: App, hosts: t.Mapping[str, Host]) -> list[Action]
     return found
 
 
+def of_singleton(name: str, app: App, hosts: t.Mapping[str, Host]) -> list[Action]:
+    """Returns what keeps a singleton from running exactly once. A member that is stopped has an action of its own."""
+    found = [] if app.active else [Action(MOVE, name, "", "runs on no host")]
+    for host, seen in hosts.items():
+        member = seen.members.get(name, Member())
+        if member.running and host == app.active and member.role != ACTIVE:
+            found.append(Action(START, name, host, "is a standby, and should be active"))
+        elif member.running and host != app.active and member.role != STANDBY:
+            found.append(Action(FENCE, name, host, "is active, and should be a standby"))
+    return found
+
+
 def of_holds(desired: Desired, host: str, seen: Host, closes: bool = False) -> list[Action]:
     """Only the run that begins a hold ``closes`` in its first phase, so one that died there closes nothing later."""
     found: list[Action] = []
@@ -150,6 +164,7 @@ def reconcile(desired: Desired, hosts: t.Mapping[str, Host]) -> list[Action]:
     for name, app in desired.apps.items():
         if name not in held:
             later += of_members(name, app, hosts)
+            later += of_singleton(name, app, hosts) if app.singleton else []
     later.sort(key=lambda action: action.command == ("deploy",))
     return found + [action for action in later if action.name not in waiting]
 
@@ -186,6 +201,8 @@ def with_inventory(desired: Desired, hosts: t.Mapping[str, Host], placed: Placem
         for host in [host for host in app.hosts if host in hosts and host not in placed.get(name, app.hosts)]:
             if hosts[host].members.get(name, Member()).running:
                 found.append(Action(REMOVE, name, host, "runs, although the inventory has it elsewhere"))
+        if app.active and app.active not in hosts and hosts.keys() & placed.get(name, ()):
+            found.append(Action(MOVE, name, "", f"has to move, because its host {app.active} does not answer"))
     return found
 
 

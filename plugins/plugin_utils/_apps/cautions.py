@@ -12,7 +12,7 @@ import datetime
 import typing as t
 import zoneinfo
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import singleton, words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import unquoted_in
@@ -33,6 +33,11 @@ def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: date
             problem = f"has {doubt}, which the program gets as it is, because no shell runs the command"
             fix = 'Write [sh, -c, "..."] if a shell is meant. Otherwise put that word into single quotes in a text.'
             yield AppProblem(name, key, None, problem, words.WITH_SHELL, "APP_COMMAND", fix=fix)
+    if singleton.is_needed(app):
+        problem = "starts a scheduler. Two run during each release and on several hosts, and start each task twice"
+        fix = "Add singleton: true." + (" Give it an entry of its own, without a port." if app["port"] else "")
+        key = "command" if app["command"] else "entrypoint"
+        yield AppProblem(name, key, None, problem, "a scheduler with singleton: true", "APP_SINGLETON", fix=fix)
     for service, connection in app["external"].items():
         if fix := connection.tls_fix:
             problem = "has no TLS, or does not check the server's certificate"

@@ -23,7 +23,7 @@ from ...module_utils._base import port_check
 from ...module_utils._release.assets import image_id
 from ...module_utils._release.model import LABEL_APP, LABEL_RELEASE, LABEL_TIER
 from ...module_utils._release.on_disk import FROM_IMAGE, MOUNTED
-from . import boot, external, links, references, services, volumes
+from . import boot, external, links, references, services, singleton, volumes
 from .image import ImageConfig
 from .spec import App
 from .tier import PROXY_MEMORY_MIB
@@ -301,12 +301,24 @@ def after_services(member: Member, service: Service, kind: str) -> Service:
     return {**service, "entrypoint": entrypoint, "volumes": [*service["volumes"], *boot.MOUNTS]}
 
 
+def only_if_active(service: Service, has_check: bool) -> Service:
+    """Returns the service of a singleton, whose standbys only wait. ``has_check`` is true with a health_command."""
+    script = [BUSYBOX, "sh", singleton.SCRIPT]
+    found = {**service, "entrypoint": [*script, "start", *service["entrypoint"]]}
+    if has_check:
+        test = ["CMD", *script, "check", *service["healthcheck"]["test"][1:]]
+        found["healthcheck"] = {**service["healthcheck"], "test": test}
+    return {**found, "volumes": [*service["volumes"], *singleton.MOUNTS]}
+
+
 def member_services(member: Member) -> dict[str, Service]:
     """What runs all the time."""
     app = member.app
     service = after_services(member, app_service(member, command_of(member, app["command"])), "member")
     if app["health_command"]:
         service["healthcheck"]["test"] = ["CMD", *LAUNCHER, *literal(app["health_command"])]
+    if app["singleton"] and app["kind"] == "worker":
+        service = only_if_active(service, bool(app["health_command"]))
     own = [name for name in app["names"] if name not in member.aliases and not links.OWN_NAME.fullmatch(name)]
     # While a container is away the engine asks other name servers for its name, and none of them knows this one.
     found = {name: {**service, **networking(member, [f"{name}.invalid", *own])} for name in names_of(app)}

@@ -22,6 +22,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
     probe_session,
     routes,
     service_keys,
+    singleton,
     target,
     volumes,
     words,
@@ -89,6 +90,7 @@ KEYS: dict[str, Key] = {
     "copies": Key(copy_keys.COPIES, copy_keys.COPIES({}), secret=True),
     "schedule": Key(v.schedule, "", shapes=True),
     "once": Key(v.boolean, False, shapes=True),
+    "singleton": Key(v.boolean, False, shapes=True),
     "stateful": Key(service_keys.stateful, {}, shapes=True),
     "port": Key(v.port, 0, shapes=True),
     "ports": Key(service_keys.ports, [], shapes=True),
@@ -203,7 +205,8 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, 
     problems += contradictions(app, intended)
     problems += [AppProblem(name, *fault) for fault in service_keys.faults(app, stated)]
     problems += [AppProblem(name, *fault) for fault in (*monitoring_keys.faults(app), *probe_session.faults(app))]
-    app.update(service_keys.implied(app, stated))
+    problems += [AppProblem(name, *fault) for fault in singleton.faults(app, stated)]
+    app.update(service_keys.implied(app, stated), **singleton.implied(app))
     app["follows_host"] = "memory_mib" not in stated and not app["kubernetes"]
     return {**app, **derived(app, stated)}, problems
 

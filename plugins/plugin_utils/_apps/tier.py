@@ -128,6 +128,7 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
     """``providers`` has the tiers that offer services, by the name of the service."""
     hosts = groups.get(app["hosts"], ())
     has_clients = bool(app["routes"] or app["tcp_ports"] or (app["called"] and app["port"]))
+    has_one_member = app["stateful"] or (app["kind"] == "job" and not app["singleton"])
     hooks = {
         "main": True,
         "gate": True,
@@ -148,12 +149,13 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
         tuple(hook for hook, applies in hooks.items() if applies),
         prefix_of(app["name"]),
         # By name, since AWX does not keep the order of a group.
-        tuple(sorted(hosts)[:1] if app["kind"] == "job" or app["stateful"] else hosts),
+        tuple(sorted(hosts)[:1] if has_one_member else hosts),
     )
 
 
 def has_canary(app: App) -> bool:
-    return bool(app["kind"] != "job" and not app["once"])
+    """A standby of a singleton would show nothing of the new release."""
+    return bool(app["kind"] != "job" and not app["once"] and not app["singleton"])
 
 
 def at_size(app: App, size: str) -> App:
@@ -188,6 +190,7 @@ def descriptor_of(app: App, providers: services.Providers) -> dict[str, t.Any]:
             "canary": has_canary(app),
             "tested": app["test_release"]["required"],
             "drain_first": app["drain_first"],
+            "singleton": app["singleton"],
         },
         "gate": {"scope": "member"},
         "backup": {

@@ -104,6 +104,7 @@ UPDATE: Spec = {
     "canary": flag("The first new member is compared with the others before they follow."),
     "check_reload": flag("The gate is asked after a reload too, and a failure restores the files from before. For live files that come from outside."),
     "tested": flag("For an application: a new release must pass a test on a copy of its data."),
+    "singleton": flag("For an application on hosts: its command runs on one host, and the other members are standbys."),
     "checks_data": flag("The hook migrate checks whether a release fits the data. A dry run skips that check, and says so."),
     "drain_first": flag("The drain may take long, so maintenance drains the member before it asks the gates of the host's tiers."),
     "outage": text("What the plan announces if a member's restart is an outage although others run."),

@@ -126,7 +126,7 @@ class Driver:
         arguments = plain(call.arguments)
         match call.module:
             case "clock":
-                return lambda: {"time": time.time()}
+                return functools.partial(self.read_clock, arguments.get("wait", 0))
             case "say":
                 return lambda: {"shown" if arguments.get("plain") else "said": arguments["lines"]}
             case "checkout":
@@ -141,6 +141,11 @@ class Driver:
                 held = lock.on_hosts(self.site.controller, arguments.pop("lock_hosts"), self.site.checks)
                 return functools.partial(held.call, arguments)
         return self.for_host(call, arguments)
+
+    def read_clock(self, wait: float) -> Answer:
+        """Returns the time after ``wait`` seconds, or when the run is interrupted."""
+        self.ended.wait(wait)
+        return {"time": time.time()}
 
     def for_host(self, call: Call, arguments: Values) -> Work:
         site = self.site

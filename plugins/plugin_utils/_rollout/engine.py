@@ -30,6 +30,7 @@ from . import (
     restarts,
     results,
     rollback,
+    singletons,
     turns,
 )
 from .answers import Answer, LockAnswer
@@ -185,7 +186,7 @@ class Engine:
         """After a failure nothing more is begun, and what was changed is rolled back."""
         after_failure = map(self.turns_of, (turns.restaging, turns.restaged, turns.backward))
         rebuilding = [self.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
-        before = [self.require_probe, self.announce, *rebuilding]
+        before = [self.require_probe, self.announce, self.move_singletons, *rebuilding]
         yield from self.proceed([*before, self.forward, *after_failure, self.turns_of(restarts.stops)])
 
     def resume(self) -> Flow[None]:
@@ -316,6 +317,7 @@ class Engine:
         resumed, overwrites = names_in(context.variables.get("resume_apps")), context.flag("deploy_overwrite")
         if refused := objections.against(self.run, context.origin, resumed, overwrites):
             plan = record.rollout["plan"] = self.platform.plan(*refused)
+        plan = record.rollout["plan"] = singletons.with_moves(plan, self.run, self.tiers)
         if plan["changes"]:
             record.apply("", self.platform.relatives())
         record.watcher = turns.prober(self.run, self.hosts) if self.probes else ""
@@ -356,6 +358,11 @@ class Engine:
             notes = {"intention": intention} if intention else {}
             yield from self.reconciler.announce(points.attempting(run), **notes)
         return []
+
+    def move_singletons(self) -> Flow[t.Sequence[Round]]:
+        if "run" not in self.run.record.rollout:
+            return []
+        return (yield from singletons.move(self.reconciler, self.tiers))
 
     def rebuilds(self, run: Run) -> list[Turn]:
         """Only a deployment rebuilds what a host has missed, and only Ansible can run the hook."""

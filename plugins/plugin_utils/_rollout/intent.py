@@ -29,6 +29,10 @@ def is_recorded(entry: Entry) -> bool:
     return entry["kind"] == "application" and not entry["remote"]
 
 
+def is_singleton(entry: Entry) -> bool:
+    return is_recorded(entry) and bool(entry["update"]["singleton"])
+
+
 def next_generation(desired: Desired, now: float) -> float:
     """``now`` is when the run took the lock, so it outranks what a dead run has written on one lock host only."""
     return round(max(desired.generation + 0.001, now), 3)
@@ -54,6 +58,7 @@ def learn(desired: Desired, name: str, hosts: t.Mapping[str, Host], histories: t
             hosts_before = [host for host in app.hosts if host not in found.hosts]
             left = [host for host in app.left if host not in found.hosts]
             found = dataclasses.replace(found, hosts=found.hosts + hosts_before, left=left, epoch=app.epoch)
+            found.singleton, found.active = app.singleton, app.active
         if found.sets or found.coming:
             desired.apps[name] = found
         return
@@ -218,6 +223,8 @@ def place(desired: Desired, run: Run, hosts: t.Mapping[str, Host]) -> None:
         wanted = list(entry["hosts"]) if entry and is_recorded(entry) else []
         gone = [host for host in dict.fromkeys([*app.left, *app.hosts]) if host not in wanted and host in run.facts]
         app.hosts, app.left = wanted, [host for host in gone if host not in hosts or name in hosts[host].members]
+        if not (entry and is_singleton(entry)):
+            app.singleton, app.active = False, ""
         if not app.hosts and not app.left:
             del desired.apps[name]
     for tier, stale in list(desired.stale.items()):

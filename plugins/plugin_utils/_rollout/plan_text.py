@@ -18,10 +18,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.mem
     Member,
     Tier,
 )
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Values
 
 Planned = t.Mapping[str, Values]
 COLUMNS = ("tier", "step", "host", "role", "change")
+NOTHING = "Nothing to change"
 
 
 def changing(tier: Tier, planned: Values) -> list[Member]:
@@ -97,7 +98,7 @@ def ending(tiers: t.Sequence[Tier], refused: t.Sequence[str], left: t.Sequence[s
     states = [member.state for tier in tiers for member in tier.members]
     outside = states.count(OUTSIDE)
     if not refused and not changes:
-        lines.append(f"Nothing to change: {len(states) - outside} members run what they should.")
+        lines.append(f"{NOTHING}: {len(states) - outside} members run what they should.")
     behind = [f"{tier.name} on {each.host}: {BEHIND}." for tier in tiers for each in tier.members if each.why == BEHIND]
     lines += behind
     off = len(behind) + sum(len(tier.off) for tier in tiers)
@@ -106,3 +107,11 @@ def ending(tiers: t.Sequence[Tier], refused: t.Sequence[str], left: t.Sequence[s
     if down := [tier.name for tier in tiers if tier.off and len(tier.off) == len(tier.members)]:
         lines.append(f"Not compared, because their only host is off: {', '.join(down)}.")
     return lines
+
+
+def with_changes(plan: Plan, lines: t.Sequence[str]) -> Plan:
+    """Returns the plan with further changes, which are no turns of members. Each has one line."""
+    text = [line for line in plan["text"].splitlines() if not line.startswith(NOTHING)]
+    rows = [line for line in plan["table"] if not line.startswith(NOTHING)]
+    changes = plan["changes"] + len(lines)
+    return {**plan, "changes": changes, "text": "\n".join([*lines, *text]), "table": [*lines, *rows]}

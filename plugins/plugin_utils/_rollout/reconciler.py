@@ -53,19 +53,24 @@ class Reconciler:
 
     # The hosts
 
+    def tell(self, host: str, dry: bool = False, **options: t.Any) -> Flow[Answer]:
+        """Gives one host the record, and returns what it has."""
+        apps = [name for name, entry in self.run.catalog.items() if intent.is_recorded(entry)]
+        arguments = {"desired": self.run.desired.as_dict(), "apps": apps, "host": host, **options}
+        arguments["root"] = self.context(host).variables["platform_root"]
+        call = Call("desired_state", arguments, host=host, dry=dry or self.run.dry)
+        answer = Answer((yield call))
+        # The driver connects again.
+        if answer.lost and host not in self.run.record.silent:
+            answer = Answer((yield call))
+        return answer
+
     def observe(self, dry: bool = False, **options: t.Any) -> Flow[dict[str, Answer]]:
         """Gives each host the record, and notes what it has. A host without an answer counts as unknown."""
         record, answers = self.run.record, {}
-        apps = [name for name, entry in self.run.catalog.items() if intent.is_recorded(entry)]
-        arguments = {"desired": record.desired.as_dict(), "apps": apps, **options}
 
         def ask(host: str) -> Flow[None]:
-            own = {**arguments, "host": host, "root": self.context(host).variables["platform_root"]}
-            call = Call("desired_state", own, host=host, dry=dry or self.run.dry)
-            answers[host] = Answer((yield call))
-            # The driver connects again.
-            if answers[host].lost and host not in record.silent:
-                answers[host] = Answer((yield call))
+            answers[host] = yield from self.tell(host, dry, **options)
 
         yield Together([ask(host) for host in self.hosts])
         answered = [host for host in self.hosts if "observed" in answers[host].values]
@@ -196,7 +201,8 @@ class Reconciler:
     def report(self, actions: t.Sequence[reconcile.Action]) -> None:
         """A stopped member of an application that the run is not about may have been stopped on purpose.
 
-        One that has left the inventory is removed only by a deployment of all tiers. Both are warnings.
+        One that has left the inventory is removed only by a deployment of all tiers, and only a deployment moves a
+        singleton. These are warnings.
         """
         record, left = self.run.record, []
         for action in actions:
@@ -205,6 +211,9 @@ class Reconciler:
                 continue
             if self.is_limited and action.kind == reconcile.UNIFY and not action.host:
                 self.warnings.append(f"{action.name} has two releases until its other hosts are deployed too.")
+            elif action.kind == reconcile.MOVE:
+                # Its host may only be outside --limit.
+                self.warnings += [] if self.is_limited else reconcile.in_words([action], self.command)
             elif action.kind == reconcile.REMOVE or (is_idle and action.name not in (record.checked or ())):
                 self.warnings += reconcile.sentences([action])
             else:

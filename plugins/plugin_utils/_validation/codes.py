@@ -128,6 +128,7 @@ CODES: dict[str, Code] = {
     "APP_COMMAND": Code(WARNING, False, "A command has something that only a shell would understand."),
     "APP_HOST_NAME": Code(WARNING, False, "An application names a host that will not resolve, or a closed port."),
     "APP_SCHEDULE": Code(WARNING, False, "A job is due at a time that daylight saving time leaves out."),
+    "APP_SINGLETON": Code(WARNING, False, "An application starts a known scheduler, and is no singleton."),
     "APP_IMAGE_VOLUME": Code(WARNING, False, "An image declares a volume, which each host has for itself, or which a pod does not keep."),
     "APP_VOLUME_APART": Code(WARNING, False, "What looks like one volume is several directories."),
     "APP_VOLUME_NO_BACKUP": Code(WARNING, False, "An application has a volume, and the inventory has no group backup."),

@@ -24,6 +24,12 @@ alerts:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.tier }} on {{ $labels.member }} has missed a rollout and is stopped. Run corrente deploy."
+  - alert: SingletonDown
+    expr: max by (tier) (platform_singleton_active) == 0
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $labels.tier }} is a singleton and runs on no host. Run corrente deploy to move it."
   - alert: HealerStalled
     expr: max by (member) (up{job="hosts"} == 1 unless on (member) (time() - platform_healing_checked_timestamp_seconds < 300))
     for: 5m
