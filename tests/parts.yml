@@ -41,9 +41,9 @@ imported:
 incidents:
   run: >-
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
-    tests/e2e/one_host/test_boot.py
+    tests/e2e/one_host/test_singleton.py tests/e2e/one_host/test_boot.py
   lane: one-host
-  minutes: 9
+  minutes: 12
   paths: [docs/runbooks, docs/guides/run-a-database.md, playbooks, roles/app, roles/backup, programs/copies,
           programs/ops, "plugins/*/_copies", examples/mariadb]
 team:

@@ -80,6 +80,8 @@ class World:
         self.writes, self.undos = [], []
         # By host and container, the epoch of the data on which a run has last started it.
         self.started = {}
+        # The seconds that runs have waited for a host to stop its singleton.
+        self.waited = 0
         # What the last run has left: its advice, and the versions that it has withdrawn.
         self.advice, self.withdrawn = [], None
         # The last printed undo of a rollback with data, and the version that has written what it brings back.

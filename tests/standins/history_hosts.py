@@ -83,7 +83,10 @@ class Host:
 
     def desired_state(self, dry, **given):
         self.enter()
-        return desired_state.act({**OBSERVE, **given}, dry)
+        try:
+            return desired_state.act({**OBSERVE, **given}, dry)
+        except docker.EngineError as error:
+            return {"failed": True, "msg": str(error)}
 
     def rollout_lock(self, **given):
         pathlib.Path(self.root, "journal").mkdir(exist_ok=True)

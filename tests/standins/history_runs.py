@@ -263,6 +263,8 @@ class Attempt:
             return self.make("", "say", lambda: self.world.hear(call.arguments["lines"]))
         if call.module == "rollout_lock":
             return self.lock(dict(call.arguments))
+        if call.module == "clock":
+            self.world.waited += call.arguments["wait"]
         if not call.host or call.module == "alert_silence":
             return {}
         word = call.arguments.get("state") or call.arguments.get("name") or call.module or call.command

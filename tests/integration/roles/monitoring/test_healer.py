@@ -15,7 +15,7 @@ from monitoring_hosts import Site
 from ports import free_ports
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import files, web
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired import stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import singletons, stored
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, Desired, ReleaseSet
 from ansible_collections.novacorrente.platform.programs.watch import before_docker, metrics, peers
 from ansible_collections.novacorrente.platform.programs.watch.healer import Healer
@@ -44,9 +44,9 @@ class Engine:
             found.append({"Id": name, "State": "running", "Labels": {**labels, "com.docker.compose.service": name}})
         return found
 
-    def stop(self, container):
-        del self.running[container]
-        self.stopped.append(container)
+    def stop(self, container, _seconds=0):
+        if self.running.pop(container, None):
+            self.stopped.append(container)
 
 
 @pytest.fixture
@@ -166,3 +166,58 @@ def test_the_engine_is_kept_from_starting_only_what_is_behind(healers, tmp_path,
     before_docker.main(argparse.Namespace(settings=tmp_path / "healer.json"))
     states = map(files.read_json, tmp_path.glob("containers/*/config.v2.json"))
     assert [each["Name"] for each in states if each.get("HasBeenManuallyStopped")] == marked
+
+
+def make_singleton(healers, active, generation=100):
+    """Gives one lock host a record in which the application is a singleton."""
+    pathlib.Path(healers["app1"].settings["root"], "api/releases").mkdir(parents=True, exist_ok=True)
+    desired = Desired(generation, {"api": App(singleton=True, active=active)})
+    stored.store(healers["data1"].settings["root"], desired.as_dict())
+
+
+def role_after_a_poll(healer):
+    healer.fence.learn()
+    healer.fence.follow_singletons(healer.busy)
+    healer.step()
+    role = singletons.role_of(healer.settings["root"], "api")
+    assert published(healer)["platform_singleton_active"] == (role == "active")
+    return role, len(healer.engine.restarts)
+
+
+def test_a_singleton_follows_the_record(healers):
+    app = healers["app1"]
+    make_singleton(healers, "app1")
+    assert [role_after_a_poll(app), role_after_a_poll(app)] == [("active", 1), ("active", 1)]
+    make_singleton(healers, "app2", 101)
+    assert role_after_a_poll(app) == ("", 2)
+
+
+def test_a_host_that_is_cut_off_stops_its_singleton_until_it_is_confirmed_again(healers):
+    app = healers["app1"]
+    make_singleton(healers, "app1")
+    role_after_a_poll(app)
+    addresses, app.settings["addresses"] = app.settings["addresses"], dict.fromkeys(healers, "127.0.0.99")
+    assert role_after_a_poll(app) == ("active", 1)
+    app.fence.started -= singletons.LEASE_SECONDS
+    app.fence.confirmed -= singletons.LEASE_SECONDS
+    assert role_after_a_poll(app) == ("", 2)
+    app.settings["addresses"] = addresses
+    assert role_after_a_poll(app) == ("active", 3)
+
+
+@pytest.mark.parametrize(
+    ("active", "answering", "starts"),
+    [("app1", True, True), ("app2", True, False), ("app1", False, False)],
+)
+def test_a_boot_starts_only_a_confirmed_singleton(healers, tmp_path, monkeypatch, active, answering, starts):
+    app = healers["app1"]
+    make_singleton(healers, "app1")
+    role_after_a_poll(app)
+    make_singleton(healers, active, 101)
+    silent = {} if answering else {"addresses": dict.fromkeys(healers, "127.0.0.99")}
+    files.write_json(tmp_path / "healer.json", {**app.settings, **silent})
+    files.write_json(tmp_path / "daemon.json", {"data-root": str(tmp_path)})
+    monkeypatch.setattr(before_docker, "DAEMON_SETTINGS", tmp_path / "daemon.json")
+    monkeypatch.setattr(before_docker, "ASKING_SECONDS", 0)
+    before_docker.main(argparse.Namespace(settings=tmp_path / "healer.json"))
+    assert pathlib.Path(app.settings["root"], "api/singleton/active").exists() == starts

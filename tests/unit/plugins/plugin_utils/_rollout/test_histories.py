@@ -6,9 +6,12 @@ import pytest
 from histories import Step
 from history_runs import Fault
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.singletons import TAKEOVER_SECONDS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import intent, restarts, with_data
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_work import DataWork
+from ansible_collections.novacorrente.platform.programs.watch.fence import Fence
 
 SEEDS = range(320)
 OFF, ON, MIGRATION = Step("off", "c"), Step("on"), Step("release", "migrates")
@@ -51,6 +54,57 @@ def test_a_member_whose_release_was_kept_serves_when_its_host_returns():
         for step in KNOWN["a bad release while a host is off"]:
             world.take(step)
         assert world.faults() == []
+
+
+@pytest.mark.parametrize("part", range(2))
+def test_random_histories_of_a_singleton(part):
+    assert list(histories.failures(range(part, 120, 2), histories.SINGLETON)) == []
+
+
+LOSS, DEPLOY = Step("off", "a"), Step("deploy")
+# Each with the hosts on which the singleton then runs, and the seconds that the runs have waited for one to stop.
+MOVES = {
+    "a release": ([Step("release")], ["a"], 0),
+    "a growth": ([Step("place", "beat abc")], ["a"], 0),
+    "its host leaves the group": ([Step("place", "beat bc")], ["b"], 0),
+    "a standby is off": ([Step("off", "b"), Step("release")], ["a"], 0),
+    "its host is off": ([LOSS], [], 0),
+    "its host returns": ([LOSS, ON], ["a"], 0),
+    "a deployment moves it": ([LOSS, DEPLOY], ["b"], TAKEOVER_SECONDS),
+    "it stays where it was moved": ([LOSS, DEPLOY, ON, DEPLOY], ["b"], TAKEOVER_SECONDS),
+    "its only host is replaced": ([Step("place", "beat a"), LOSS, Step("place", "beat c"), ON], ["c"], TAKEOVER_SECONDS),
+}
+
+
+@pytest.mark.parametrize(("steps", "hosts", "seconds"), MOVES.values(), ids=MOVES)
+def test_where_a_singleton_runs(steps, hosts, seconds):
+    with histories.laboratory() as new_world:
+        world = new_world(histories.SINGLETON)
+        for step in steps:
+            world.take(step)
+        assert (world.ticking(), world.waited) == (hosts, seconds)
+        assert world.status() == ([] if hosts else [("deploy",)])
+
+
+def test_the_histories_find_a_singleton_that_a_boot_starts_again(monkeypatch):
+    monkeypatch.setattr(Fence, "hold_singletons", lambda _fence, _has_majority: None)
+    with histories.laboratory() as new_world:
+        assert "runs on ['a', 'b']" in histories.failure_of(new_world, histories.SINGLETON, [LOSS, DEPLOY, ON])
+
+
+def test_a_singleton_does_not_start_while_its_former_host_cannot_stop_it(monkeypatch):
+    def refuse(host, _names):
+        if host.name == "a":
+            raise docker.EngineError("docker restart failed")
+        real(host, _names)
+
+    with histories.laboratory() as new_world:
+        world, real = new_world(histories.SINGLETON), histories.Host.docker_restart
+        monkeypatch.setattr(histories.Host, "docker_restart", refuse)
+        monkeypatch.setattr(histories.Host, "heal", lambda _host: None)
+        world.placement["beat"] = "bc"
+        problems = world.attempt(DEPLOY, "deploy").run.problems()
+        assert world.ticking() == ["a"] and "beat was not started, because it may still run on a" in problems[0]
 
 
 def a_catch_up_is_a_release(patch):
