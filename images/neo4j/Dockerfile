@@ -12,6 +12,16 @@ WORKDIR /build
 RUN copy="mvn --batch-mode --quiet dependency:copy-dependencies -DincludeScope=runtime -Dneo4j.version=$NEO4J_VERSION" \
     && $copy -Dprogram=neo4j -DoutputDirectory=home/lib && $copy -Dprogram=cypher-shell -DoutputDirectory=home/shell \
     && cd home/shell && for jar in *.jar; do if [ -e "../lib/$jar" ]; then ln -sf "../lib/$jar" .; fi; done
+# For neo4j_apoc. Maven Central lacks the newest patch releases of APOC, so the first of the series is made to fit:
+# it needs Guava, its own Commons Lang would hide the server's newer one, and it would load a Hadoop that lacks libraries.
+WORKDIR /build/apoc
+RUN copy="mvn --batch-mode --quiet dependency:copy" \
+    && $copy -DoutputDirectory=../home/lib -Dartifact=com.google.guava:guava:33.3.1-jre \
+    && $copy -DoutputDirectory=../home/lib -Dartifact=com.google.guava:failureaccess:1.0.2 \
+    && $copy -DoutputDirectory=. "-Dartifact=org.neo4j.procedure:apoc-core:${NEO4J_VERSION%.*}.0:jar:core" \
+    && jar --extract --file apoc-core-*.jar && rm -r apoc-core-*.jar org/apache/commons/lang3 && mkdir ../home/labs \
+    && jar --create --manifest META-INF/MANIFEST.MF --file "../home/labs/apoc-${NEO4J_VERSION%.*}.0-core.jar" . \
+    && rm -f ../home/lib/hadoop-common-*.jar ../home/shell/hadoop-common-*.jar
 
 FROM debian:trixie-slim
 # wget for the health check, as in the official image.

@@ -16,6 +16,7 @@ neo4j_tx_log_size: 16m
 neo4j_tx_log_retention: 2 days 1G
 neo4j_settings: {}
 neo4j_jvm_options: []
+neo4j_apoc: false
 
 neo4j_users: "{{ __neo4j_outbox_users | selectattr('password') if __platform_outbox else [] }}"
 __neo4j_outbox_users:

@@ -75,6 +75,10 @@ argument_specs:
         elements: str
         default: []
         description: Further options of the JVM.
+      neo4j_apoc:
+        type: bool
+        default: false
+        description: Loads APOC Core from the image's directory C(labs). Its procedures reach no file and no address.
       neo4j_users:
         type: list
         elements: dict

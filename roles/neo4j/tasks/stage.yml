@@ -9,4 +9,5 @@
       - path: "{{ neo4j_root }}/data"
       - path: "{{ neo4j_root }}/logs"
     images: "{{ [neo4j_image] }}"
+    validate: "{{ [__neo4j_apoc_check] if neo4j_apoc | bool else [] }}"
   register: neo4j_release

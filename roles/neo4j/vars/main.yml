@@ -10,6 +10,17 @@ __neo4j_dump: "{{ neo4j_root }}/dump"
 # Changes that a member may be behind and still be read; the API's own limit.
 __neo4j_close: 100
 
+# Where the official images have APOC Core. The server would start without it, and say nothing.
+__neo4j_labs: /var/lib/neo4j/labs
+__neo4j_apoc_check:
+  service: neo4j
+  command:
+    - sh
+    - -c
+    - >-
+      ls {{ __neo4j_labs }}/apoc-*-core.jar ||
+      { echo neo4j_apoc is true, and the image has no APOC. Accepted is an official image, or images/neo4j. >&2; false; }
+
 # Where gates read the newest number of the outbox.
 __neo4j_gate_outbox:
   uri: "mongodb://{{ neo4j_outbox_members | join(',') }}/?replicaSet={{ neo4j_outbox_replica_set }}"
