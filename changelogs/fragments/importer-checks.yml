@@ -6,7 +6,7 @@ minor_changes:
     and prints the notes that need a person first.
   - corrente import compose - only the team's own application gets a public route. The notes name debugging switches
     and keys from Git that go public with it.
-  - corrente import compose - a customised database stays a stateful service, and a scheduler gets ``stop_first``.
+  - corrente import compose - a customised database stays a stateful service, and a scheduler gets ``singleton``.
   - images - a build warns if a volume of the application hides new or changed files of the image.
   - corrente - ``update`` has ``--json``, and every verb with ``--json`` prints a document when it fails.
 bugfixes:

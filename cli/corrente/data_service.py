@@ -11,7 +11,6 @@ import stat
 import typing as t
 
 import click
-from ansible.parsing.vault import is_encrypted
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
@@ -21,12 +20,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.dep
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files
 from corrente import images, playbooks, presets
-from corrente.edits import file_of
 from corrente.errors import Failure
-from corrente.hosts_file import MAIN_FILE
 from corrente.inventory import Inventory
 from corrente.secret_store import Store
-from corrente.yaml_file import YamlFile
+from corrente.settings_files import SettingsFiles
 
 APP_SECRET = "platform_app_secret"
 BY_HAND = "Add the service by hand: docs/guides/deploy-an-application.md#add-a-database-later."
@@ -41,21 +38,9 @@ class NewService:
         self.service = service
         self.catalog = missing.whole_catalog(self.inventory.view())
         self.stated = self.inventory.hostvars.raw_get(self.inventory.groups["all"][0])
-        self.files: dict[pathlib.Path, YamlFile] = {}
+        self.settings = SettingsFiles(self.inventory, BY_HAND)
         self.changes_entry = False
         self.said: list[str] = []
-
-    def file_at(self, path: pathlib.Path) -> YamlFile:
-        path = path.resolve()
-        if is_encrypted(read_file(str(path)) or b"") or ".sops." in path.name:
-            raise Failure(f"{path} has a setting that has to change, and is encrypted.", BY_HAND)
-        if path not in self.files:
-            self.files[path] = YamlFile(path)
-        return self.files[path]
-
-    def place_of(self, variable: str) -> tuple[YamlFile, list[str]]:
-        file = self.file_at(file_of(self.inventory, variable, MAIN_FILE))
-        return file, ["all", "vars", variable] if variable in file.names("all", "vars") else [variable]
 
     def check_hosts(self, hosts: t.Sequence[str]) -> None:
         known, members = self.inventory.groups["all"], self.inventory.groups.get(self.service)
@@ -72,15 +57,15 @@ class NewService:
         stated = {name: self.inventory.value(name) for name in new_service.VARIABLES if name in self.stated}
         addition = new_service.plan(self.service, self.inventory.groups, stated, hosts)
         for name in addition.switches:
-            file, keys = self.place_of(name)
+            file, keys = self.settings.place_of(name)
             file.set(keys, True)
             self.said.append(f"Set {name}: true.")
         for name, item in addition.items.items():
-            file, keys = self.place_of(name)
+            file, keys = self.settings.place_of(name)
             file.append(keys, item)
             self.said.append(f"Added {item} to {name}, since no member can be spared.")
         for group, members in addition.groups.items():
-            file = self.file_at(self.project.directory / "hosts.yml")
+            file = self.settings.file_at(self.project.directory / "hosts.yml")
             if not file.names("all", "children"):
                 raise Failure(f"The groups do not come from all.children in {file.path}.", BY_HAND)
             file.set(["all", "children", group, "hosts"], {host: {} for host in members})
@@ -128,15 +113,13 @@ class NewService:
 
     def apply(self) -> None:
         """In an order that another run can finish after a kill: secrets, settings, groups, the entry, and images."""
-        paths = [*self.files, self.project.directory / LOCK_FILE]
+        paths = [*self.settings.files, self.project.directory / LOCK_FILE]
         paths += [pathlib.Path(self.store.file.path)] if self.store.changes else []
         paths += [self.store.entries.path] if self.changes_entry else []
         with undone_on_error(paths):
             if self.store.changes:
                 self.store.file.update(self.store.changes)
-            for file in self.files.values():
-                file.path.parent.mkdir(parents=True, exist_ok=True)
-                file.save()
+            self.settings.save()
             if self.changes_entry:
                 self.store.entries.save()
             self.lock_images()

@@ -12,7 +12,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.image_files import is_below
 from corrente import variables
-from corrente.compose import environment
+from corrente.compose import apoc, environment
 from corrente.compose.model import Service, Stack, listed, mapping
 
 CARRIED, REPLACED, DROPPED = "Carried over", "Replaced", "Dropped"
@@ -109,6 +109,8 @@ def fate_of_variable(name: str, value: str, service: Service) -> tuple[str, str]
 def fate_without_entry(name: str, service: Service) -> tuple[str, str]:
     """Of a server that the platform replaces, or of a service that is left out."""
     top = re.split("[. ]", name)[0]
+    if service.kind and name.removeprefix("$") in apoc.variables_of(service):
+        return REPLACED, apoc.SETTING
     if service.kind:
         is_login = name.startswith("$") and (environment.role_of(name[1:])[1] or name == "$NEO4J_AUTH")
         is_replaced = (

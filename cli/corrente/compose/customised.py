@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 
-from corrente.compose import builds, environment, mounts, stores
+from corrente.compose import apoc, builds, environment, mounts, stores
 from corrente.compose.model import Service, Stack, listed
 
 # Owners of images that have only the server, or an extension of EXTENSIONS.
@@ -41,7 +41,7 @@ def own_variables(service: Service) -> list[str]:
         is_for_clients = environment.role_of(name)[1] or re.search("_(SECURE|SSL|USE_SSL|TTL|PREFIX)$", name)
         if value and is_own and not is_for_clients and not PLAIN_VARIABLE.fullmatch(name):
             found.append(name)
-    return found
+    return [name for name in found if name not in apoc.variables_of(service)]
 
 
 def addition(service: Service, stack: Stack) -> str:
@@ -54,8 +54,7 @@ def addition(service: Service, stack: Stack) -> str:
     if "docker-entrypoint-initdb.d" in str([service.rest.get("volumes"), service.rest.get("configs")]):
         return "it has initialisation scripts"
     if names := own_variables(service):
-        has_apoc = any("apoc" in f"{name} {service.environment[name]}".lower() for name in names)
-        return f"it sets {', '.join(names)}" + (", and the platform's Neo4j has no APOC" if has_apoc else "")
+        return f"it sets {', '.join(names)}"
     options = re.findall(r"(?<!\S)(?:--|-c +(?=\w+=))([\w.-]+)", builds.program_of(service))
     if options := [option for option in options if option not in PLAIN_OPTIONS]:
         return f"its command sets {', '.join(options)}"

@@ -24,6 +24,7 @@ from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project
 from corrente.secret_store import opened
+from corrente.settings_files import SettingsFiles
 from corrente.text import printable
 
 FILES = ("compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml")
@@ -89,6 +90,20 @@ def placeholders_in(entries: Entries, names: t.Iterable[str]) -> list[str]:
     return [name for name in names if f"'{PLACEHOLDER}'" in (entries.written(name, "image") or "")]
 
 
+def switch_on(project: Project, names: t.Sequence[str]) -> list[pathlib.Path]:
+    """Sets variables of the inventory to true, and returns the files that have changed."""
+    if not names:
+        return []
+    inventory = Inventory(project)
+    settings = SettingsFiles(inventory, f"The entries are written. Set {' and '.join(names)} to true yourself.")
+    for name in names:
+        if inventory.value(name) is not True:
+            file, keys = settings.place_of(name)
+            file.set(keys, True)
+    settings.save()
+    return list(settings.files)
+
+
 def write(
     project: Project, given: Stack, choices: Choices, hosts: str, replace: bool, dry_run: bool, builds: bool
 ) -> None:
@@ -118,12 +133,14 @@ def write(
                 store.entries.unset(name, [])
         if not dry_run:
             store.save()
+    # After the entries, which may be in the same file.
+    settings = [] if dry_run else switch_on(project, stack.switches)
     if dry_run:
         built_images.note_unchecked(built_images.due(stack), "a dry run builds nothing")
         click.echo(report.for_terminal(stack, accounting.account(given, stack)))
         click.echo("platform_apps:" + yaml_tree.block(yaml_tree.tagged(entries), "\n") + "\n\nNothing was changed.")
         return
     check_images(project, stack, builds)
-    files = " and ".join(map(os.path.relpath, [store.entries.path, write_report(project, given, stack)]))
+    files = " and ".join(map(os.path.relpath, [store.entries.path, *settings, write_report(project, given, stack)]))
     click.echo(report.for_terminal(stack))
     click.echo(f"Wrote {files}. Check them, and run {project.command('deploy')}.")

@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.singleton import SCHEDULERS
 from corrente.compose import builds
 from corrente.compose.model import Service, Stack, Target
 
@@ -55,10 +56,6 @@ RECIPES = (
     Recipe("elasticsearch", (9200,), 2048, data="/usr/share/elasticsearch/data"),
     Recipe("opensearch", (9200,), 2048, data="/usr/share/opensearch/data"),
 )
-SCHEDULERS = re.compile(
-    r"\bcelery\b.*\s(beat|-B|--beat)\b|\b(celerybeat|crond?|supercronic|rqscheduler|clockwork|run_huey|schedule:\w+)\b"
-    r"|\b(airflow |runap|run_?)scheduler\b"
-)
 SCHEDULER_NAMES = re.compile(r"(?i)(.*[_-]|celery)?(beat|scheduler|cron)([_-].*)?")
 
 
@@ -92,6 +89,12 @@ def keeps_own_data(service: Service, stack: Stack) -> bool:
     return bool(own)
 
 
+def is_scheduler(service: Service) -> bool:
+    """Returns whether it is a scheduler of which Compose ran one container. Two would start each task twice."""
+    is_known = SCHEDULERS.search(builds.program_of(service)) or SCHEDULER_NAMES.fullmatch(service.name)
+    return bool(is_known) and service.entry.get("replicas", 1) == 1
+
+
 def apply(service: Service, stack: Stack, _target: Target) -> None:
     entry, recipe = service.entry, recipe_of(service)
     if recipe and recipe.memory_mib:
@@ -108,6 +111,8 @@ def apply(service: Service, stack: Stack, _target: Target) -> None:
         entry["stateful"] = True
         service.remark("It is stateful: one container without failover, which stops for each new release.")
         service.remark("For backups, its host keeps a second copy of each volume that does not have `backup: false`.")
+    elif is_scheduler(service):
+        keep_single(service)
     elif any(isinstance(volume, str) for volume in entry.get("volumes", {}).values()):
         service.note("Two releases use a volume during a rollout. If it locks its files, add `stateful: true`.")
     elif "image" in entry and not service.is_own and any(service.app in other.used for other in stack.apps):
@@ -115,11 +120,12 @@ def apply(service: Service, stack: Stack, _target: Target) -> None:
         service.note(f"{cause} If it keeps any state, add `stateful: true` and a volume.")
 
 
-def keep_single(service: Service, _stack: Stack, _target: Target) -> None:
-    """Compose ran one container of a scheduler. Two would start each task twice."""
+def keep_single(service: Service) -> None:
     entry = service.entry
-    is_scheduler = SCHEDULERS.search(builds.program_of(service)) or SCHEDULER_NAMES.fullmatch(service.name)
-    if is_scheduler and not entry.keys() & {"stateful", "once", "replicas"}:
+    if entry.keys() & {"port", "ports"}:
         entry["strategy"] = "stop_first"
-        cause = "It is a scheduler, so it has `strategy: stop_first`, and two releases never run together."
+        cause = "It is a scheduler with a port, so it has `strategy: stop_first`, and two releases never run together."
         service.note(f"{cause} Each host of its group runs one: on several hosts, give it a group with one host.")
+    else:
+        entry["singleton"] = True
+        service.remark("It is a scheduler, so it has `singleton: true`, and runs once on any number of hosts.")

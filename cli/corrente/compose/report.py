@@ -6,6 +6,7 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
+from corrente.compose import apoc
 from corrente.compose.accounting import CARRIED, DROPPED, REPLACED, Item
 from corrente.compose.model import Remark, Service, Stack
 from corrente.text import printable
@@ -31,7 +32,8 @@ def tasks(stack: Stack) -> list[str]:
 def outcome_of(service: Service) -> str:
     entry = service.entry
     if service.kind:
-        return f"The platform's {service.kind}, in the platform's version and without the present data."
+        setting = f" `{apoc.SETTING}: true` gives it APOC." if apoc.variables_of(service) else ""
+        return f"The platform's {service.kind}, in the platform's version and without the present data.{setting}"
     if not service.app:
         return service.reason or f"Replaced by {service.replaced_by}."
     memory = entry.get("memory_mib", spec.KEYS["memory_mib"].default)

@@ -9,6 +9,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
 from corrente.compose import (
+    apoc,
     build_variables,
     container,
     development,
@@ -102,7 +103,11 @@ def finish_store(store: Service, stack: Stack, target: Target) -> None:
         store.note(
             f"The inventory lacks it. Before you deploy, add the group {group} to hosts.yml, or use a managed one."
         )
-    rest = ", ".join([f"the version of {store.base}", *store.environment, *store.rest])
+    replaced = apoc.variables_of(store)
+    if replaced and apoc.SETTING not in stack.switches:
+        stack.switches.append(apoc.SETTING)
+    variables = [name for name in store.environment if name not in replaced]
+    rest = ", ".join([f"the version of {store.base}", *variables, *store.rest])
     store.remark(f"Its data and initialisation scripts are not copied. Not translated: {rest}.")
 
 
@@ -139,7 +144,7 @@ def attempt(stack: Stack, target: Target, choices: Choices) -> None:
     links.connect_siblings(stack)
     links.connect_unused(servers, stack)
     links.set_orders(stack)
-    run({"volumes": recipes.apply, "command": recipes.keep_single}, stack, target)
+    run({"volumes or command": recipes.apply}, stack, target)
     development.note_keys(stack, target)
     for store in stack.services:
         if store.kind:

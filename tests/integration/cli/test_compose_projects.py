@@ -43,3 +43,15 @@ def test_without_docker_the_dockerfile_tells_and_the_first_build_has_to_check(tm
     inventory = machine.project / "inventories/prod"
     assert "by the image's files: `volumes /srv/agenda`" in (inventory / "import-compose.md").read_text()
     assert yaml.safe_load((inventory / ".unchecked-mounts.json").read_text())["agenda"][0]["path"] == "/srv/agenda"
+
+
+def test_apoc_is_turned_on_in_the_inventory(tmp_path):
+    machine, cases = Machine(tmp_path), REPOSITORY / "tests/standins/compose_cases"
+    shutil.copytree(cases / "neo4j-plugins-dropped", machine.project, dirs_exist_ok=True)
+    write_files(tmp_path, {"bin/ssh": "#!/bin/sh\nexit 255\n"})
+    answers = {"hosts": "192.0.2.5", "domain": "shop.example.org", "operations_networks": "192.0.2.99"}
+    write_files(tmp_path, {"answers.yml": {**answers, "backup_url": "", "lock_images": False}})
+    shown = machine.succeed(CORRENTE, "init", f"--answers={tmp_path}/answers.yml", "--compose=compose.yaml")
+    settings = machine.project / "inventories/prod/group_vars/all/main.yml"
+    assert yaml.safe_load(settings.read_text())["neo4j_apoc"] is True and "`neo4j_apoc: true` gives it APOC" in shown
+    assert "main.yml" not in machine.succeed(CORRENTE, "import", "compose", "compose.yaml", "--replace")

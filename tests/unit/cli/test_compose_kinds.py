@@ -58,12 +58,10 @@ EXPECTED = {
     "dependency-volume": ({"shop.volumes": None, "prices.volumes": None}, "/usr/local/bundle is left out"),
     "dotenv-read-through-mount": ({}, "lacks SHIPPING_REGION. Run `corrente env import .env --app orders`"),
     "flower-takes-root": ({"store.routes": ["/"], "monitor.routes": None}, "monitor: It has no route"),
-    "neo4j-plugins-dropped": (
-        {"graph.stateful": True, "graph.env.NEO4J_PLUGINS": '["apoc"]', "explorer.uses": {"graph": {}}},
-        "it sets NEO4J_PLUGINS, and the platform's Neo4j has no APOC",
-    ),
+    # test_compose_apoc.py has the setting.
+    "neo4j-plugins-dropped": ({"graph": None, "explorer.uses": {"neo4j": {}}}, ""),
     "own-redis-not-stateful": ({"queue.stateful": True, "queue.volumes": {"data": "/data"}}, ""),
-    "scheduler-runs-twice": ({"clock.strategy": "stop_first"}, "Each host of its group runs one"),
+    "scheduler-runs-twice": ({"clock.singleton": True}, "runs once on any number of hosts"),
     "token-count-taints-port": (
         {"backend.secrets": None, "pages.build.args": {"VITE_BACKEND": "https://backend.{{ platform_domain }}"}},
         "",
