@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Replaces an application's database in PostgreSQL or MongoDB with a dump that is on one of the database's hosts.
+# Replaces an application's database in PostgreSQL, MongoDB or Neo4j with a dump that is on one of the database's hosts.
 #   ansible-playbook playbooks/db_import.yml -i inventories/prod -e db_import_app=shop -e db_import_file=/var/tmp/shop.dump -e db_import_confirm=<platform_name>
 # The dump is first loaded beside the live data. If that fails, nothing is changed. The data to be replaced is saved on the host, and the run says where.
 # `corrente db import` also sends the dump from your machine.
@@ -9,7 +9,7 @@
 # - `db_import_app` (required): an application of `platform_apps`.
 # - `db_import_file` (required): the absolute path of the dump on the host. Removing the file cancels the import.
 # - `db_import_confirm` (required): the value of `platform_name`.
-# - `db_import_service`: `postgresql` or `mongodb`, if the application uses both.
+# - `db_import_service`: `postgresql`, `mongodb` or `neo4j`, if the application uses several.
 # - `db_import_host`: the member that has the dump. Default: the first by name.
 # - `db_import_from`: the database to take from an archive of MongoDB that has several.
 - name: Check the inventory
@@ -97,6 +97,15 @@
         msg: >-
           The dump is imported. To undo that, run: corrente -e {{ inventory_dir | basename | quote }} db import {{ db_import_app }}
           {{ __db_import_target.service }} --host {{ __db_import_host }} --host-file {{ (__db_import_done.stdout | from_json).backup | quote }}
+      run_once: true
+      when: __db_import_done.rc | default(1) == 0
+
+    - name: Say which applications have to restart
+      ansible.builtin.debug:
+        msg: >-
+          The driver of {{ item }} may wait for transactions of the data from before.
+          Run: corrente -e {{ inventory_dir | basename | quote }} restart {{ item }}
+      loop: "{{ __db_import_target.restarts }}"
       run_once: true
       when: __db_import_done.rc | default(1) == 0
 

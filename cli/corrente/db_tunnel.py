@@ -6,6 +6,7 @@ from __future__ import annotations
 import dataclasses
 import hashlib
 import pathlib
+import shlex
 import urllib.parse
 
 from corrente import installation
@@ -41,8 +42,17 @@ def url_of(service: str, endpoint: Endpoint, port: int, ca_file: pathlib.Path) -
             {"authSource": "admin", "directConnection": "true", "tls": "true", "tlsCAFile": ca_file},
         ),
         "redis": ("rediss", {}),
-        "neo4j": ("bolt+ssc", {}),
     }[service]
     login = ":".join(urllib.parse.quote(part, safe="") for part in (endpoint.username, endpoint.password))
     query = urllib.parse.urlencode(options, safe="/", quote_via=urllib.parse.quote)
     return f"{scheme}://{login}@localhost:{port}/{endpoint.database}{'?' * bool(query)}{query}"
+
+
+def lines_of(service: str, endpoint: Endpoint, port: int, ca_file: pathlib.Path) -> str:
+    """Returns what a client needs. Neo4j's drivers refuse a URL with a login, so they get variables."""
+    if service != "neo4j":
+        return url_of(service, endpoint, port, ca_file)
+    # Without routing, which would lead to the members' own addresses. SSH has checked the host.
+    values = {"URI": f"bolt+ssc://localhost:{port}", "USERNAME": endpoint.username, "PASSWORD": endpoint.password}
+    values["DATABASE"] = endpoint.database
+    return "\n".join(f"NEO4J_{name}={shlex.quote(value)}" for name, value in values.items())

@@ -18,13 +18,13 @@ import tempfile
 import typing as t
 
 from ...plugins.module_utils._base import docker as engine
-from .session import Refusal, docker, ignore_signals
+from .session import Refusal, docker, signals_held
 
 LABEL = "novacorrente.db-client"
 CA_FILE = "/tmp/ca.crt"
 # A log of the container would be a copy of the data. Java loads libraries from /tmp.
 OPTIONS = (
-    "--rm --interactive --network=host --read-only --cap-drop=ALL --security-opt=no-new-privileges --log-driver=none "
+    "--rm --interactive --read-only --cap-drop=ALL --security-opt=no-new-privileges --log-driver=none "
     "--no-healthcheck --memory=1g --pids-limit=512 --tmpfs=/tmp:size=256m,mode=1777,exec --workdir=/tmp "
     "--env=HOME=/tmp --entrypoint=sh"
 )
@@ -53,6 +53,7 @@ class Member:
     image: str
     user: str
     root: pathlib.Path
+    container: str = ""
 
     @property
     def ca_file(self) -> pathlib.Path:
@@ -64,7 +65,7 @@ def member_of(tier: str) -> Member | None:
         (found,) = json.loads(docker("inspect", container))
         for mount in found["Mounts"]:
             if mount["Destination"] == "/live":
-                return Member(found["Image"], found["Config"]["User"], pathlib.Path(mount["Source"]).parent)
+                return Member(found["Image"], found["Config"]["User"], pathlib.Path(mount["Source"]).parent, container)
     return None
 
 
@@ -122,12 +123,13 @@ class Client:
 
 
 @contextlib.contextmanager
-def client_for(login: Login) -> t.Iterator[Client]:
+def client_for(login: Login, options: t.Sequence[str] = ("--network=host",)) -> t.Iterator[Client]:
+    """``options`` are further ones of `docker run`."""
     member = member_of(login.tier)
     if member is None:
         raise Refusal(f"{login.tier} does not run on this host. Run `corrente status`.")
     name = f"platform-db-{secrets.token_hex(6)}"
-    words = ["run", *OPTIONS.split(), f"--name={name}", f"--label={LABEL}={login.tier}"]
+    words = ["run", *OPTIONS.split(), *options, f"--name={name}", f"--label={LABEL}={login.tier}"]
     words += [f"--user={member.user}", member.image, "-c", "echo ready; read -r end"]
     pipe = subprocess.PIPE
     process = engine.start(*words, stdin=pipe, stdout=pipe, stderr=pipe, start_new_session=True)
@@ -139,5 +141,5 @@ def client_for(login: Login) -> t.Iterator[Client]:
         client.write(CA_FILE, member.ca_file.read_text())
         yield client
     finally:
-        ignore_signals()
-        process.communicate()
+        with signals_held():
+            process.communicate()

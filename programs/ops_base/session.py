@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import select
@@ -24,6 +25,20 @@ def ignore_signals() -> None:
     """Call it before cleaning up."""
     for number in SIGNALS:
         signal.signal(number, signal.SIG_IGN)
+
+
+@contextlib.contextmanager
+def signals_held() -> t.Iterator[None]:
+    """For cleaning up after a part of the work. A signal that arrives meanwhile acts after the block."""
+    arrived: list[int] = []
+    handlers = {number: signal.signal(number, lambda which, _frame: arrived.append(which)) for number in SIGNALS}
+    try:
+        yield
+    finally:
+        for number, handler in handlers.items():
+            signal.signal(number, handler)
+        if arrived:
+            signal.raise_signal(arrived[0])
 
 
 def end_with_connection() -> None:

@@ -29,7 +29,10 @@ ADDRESS, DOWN = f"127.{WORKER}.43.1", f"127.{WORKER}.43.2"
 SEED, USER = "the seed of this test", "10050:10050"
 TIERS = ("postgresql", "mongodb", "redis", "neo4j")
 SSH = """#!/bin/sh
-while [ "$1" != -- ]; do shift; done
+while [ "$1" != -- ]; do
+  [ "$1" = -L ] && exec forward "$2"
+  shift
+done
 shift 2
 [ "$1" = test ] && exit 0
 [ -n "$VIEWER" ] && exit 1
@@ -42,6 +45,23 @@ sys.path.insert(0, "{COLLECTIONS}")
 syslog.syslog = lambda _level, text: print(text, file=open(__file__ + ".audit", "a"), flush=True)
 from {PACKAGE}.ops import entry
 sys.exit(entry.main(entry.RUN))
+"""
+# As `ssh -L ADDRESS:PORT:ADDRESS:PORT HOST "echo; cat"`.
+FORWARD = f"""#!{sys.executable}
+import socket, sys, threading
+address, port, target, target_port = sys.argv[1].split(":")
+listener = socket.create_server((address, int(port)))
+def copy(source, sink):
+    while block := source.recv(65536):
+        sink.sendall(block)
+def serve():
+    while True:
+        near, far = listener.accept()[0], socket.create_connection((target, int(target_port)))
+        for ends in ((near, far), (far, near)):
+            threading.Thread(target=copy, args=ends, daemon=True).start()
+threading.Thread(target=serve, daemon=True).start()
+print(flush=True)
+sys.stdin.read()
 """
 DOCKER = """#!/bin/sh
 verb=$1; shift
@@ -98,6 +118,7 @@ class Site:
         }
         files = {
             "bin/ssh": SSH,
+            "bin/forward": FORWARD,
             "bin/platform-run": RUN,
             "bin/docker": DOCKER.format(home=home, docker=shutil.which("docker")),
             "project/ansible.cfg": "[connection]\npipelining = true\n",
@@ -120,11 +141,12 @@ class Site:
     def corrente(self, *words, **options):
         return self.run(sys.executable, "-m", "corrente", *words, **options)
 
-    def verb(self, name, app, service, status=0, **request):
-        """Calls the host's side alone, which is quicker."""
+    def verb(self, name, app, service, status=0, changes=(), **request):
+        """Calls the host's side alone, which is quicker. ``changes`` are those of the login."""
         fields = account(app, service)[1]
-        login = {key: fields[key] for key in ("port", "database", "username", "password")}
+        login = {key: fields.get(key, service) for key in ("port", "database", "username", "password")}
         login.update(app=app, service=service, tier=service, addresses=[DOWN, ADDRESS], options={"set_name": "set"})
+        login.update(changes)
         encoded = base64.b64encode(json.dumps(request).encode())
         return self.run("platform-run", name, encoded, given=json.dumps(login).encode(), status=status)
 

@@ -18,7 +18,7 @@ from corrente import playbooks
 from corrente.cache import layout_of
 from corrente.confirmation import confirm
 from corrente.database import BLOCK, Server, answering, database_of, line
-from corrente.db_tunnel import Endpoint, stored_authority, url_of
+from corrente.db_tunnel import Endpoint, lines_of, stored_authority
 from corrente.errors import Failure
 from corrente.port_forward import forward, free_port
 from corrente.project import Project, common_options, pass_project
@@ -86,7 +86,7 @@ def shell(project: Project, app: str, service: str, host: str | None, restored: 
 @click.option("--read-only", is_flag=True, help="For PostgreSQL: a login that can only read, and ends with the tunnel.")
 @about_a_database
 def tunnel(project: Project, app: str, service: str, host: str | None, port: int | None, read_only: bool) -> None:
-    """Open a tunnel to the primary for a desktop client, until Ctrl-C. It prints a URL with the password.
+    """Open a tunnel to the primary for a desktop client, until Ctrl-C. It prints a URL and the password.
 
     \b
       corrente db tunnel shop --read-only
@@ -105,7 +105,7 @@ def tunnel(project: Project, app: str, service: str, host: str | None, port: int
         ca_file = stored_authority(endpoint)
 
         def opened() -> None:
-            click.echo(url_of(service, endpoint, local, ca_file))
+            click.echo(lines_of(service, endpoint, local, ca_file))
             rights = "can only read" if read_only else f"is that of {app}, and can change its data"
             click.echo(f"This login {rights}. The CA is in {ca_file}. Ctrl-C closes the tunnel.", err=True)
 
@@ -138,9 +138,9 @@ def whole_file(path: pathlib.Path) -> t.Iterator[t.IO[bytes]]:
 @RESTORED
 @about_a_database
 def dump(project: Project, app: str, service: str, host: str | None, output: str, **options: t.Any) -> None:
-    """Write a dump: pg_dump's custom format, an archive of mongodump with gzip, or the SQL of mariadb-dump.
+    """Write a dump, in the format of pg_dump, mongodump, neo4j-admin or mariadb-dump.
 
-    ARGS and --restored are for MariaDB.
+    That is the custom format for PostgreSQL, and an archive with gzip for MongoDB. ARGS and --restored are for MariaDB.
 
     \b
       corrente db dump shop -o shop.dump
@@ -153,7 +153,9 @@ def dump(project: Project, app: str, service: str, host: str | None, output: str
         if arguments or options["restored"]:
             raise Failure("Only a dump of MariaDB takes --restored, or words after `--`.", "`db shell` takes both.")
         if isinstance(database, Server):
-            raise Failure(f"{database.name} has no dumps.", "Accepted are PostgreSQL, MongoDB and MariaDB.")
+            raise Failure(f"{database.name} has no dumps.", "Accepted are PostgreSQL, MongoDB, Neo4j and MariaDB.")
+        if options["plain"] and database.login["service"] == "neo4j":
+            raise Failure("A dump of neo4j has no plain form.", "Leave out --plain.")
     if output == "-" and os.isatty(1):
         raise Failure("A dump is not written to a terminal.", f"Add `-o {app}.dump`, or use a pipe.")
     try:
@@ -216,7 +218,7 @@ def import_dump(project: Project, app: str, service: str, host: str | None, **op
     database = database_of(project, app, service, WITH_DUMPS, host)
     if isinstance(database, Server):
         advice = f"Give SQL to the client: {project.command(f'db shell {database.name}')} < FILE"
-        raise Failure(f"An import is for PostgreSQL and MongoDB, and {database.name} is a stateful service.", advice)
+        raise Failure(f"An import is for the platform's own stores, and {database.name} is a stateful service.", advice)
     login, path, stream = database.login, options["host_file"], options["file"] or sys.stdin.buffer
     if path and (options["file"] or not os.path.isabs(path)):
         raise Failure(f"--host-file is {path!r}.", "Accepted is an absolute path, and no --file beside it.")
@@ -226,7 +228,8 @@ def import_dump(project: Project, app: str, service: str, host: str | None, **op
         raise Failure(f"--dry-run does not read dumps of {login['service']}.", "Accepted is a dump of postgresql.")
     if not options["yes"] and not options["dry_run"]:
         what = f"the {login['service']} database {login['database']} of {project.environment}"
-        confirm(f"This replaces all data in {what}.", database.platform)
+        outage = " All applications share it, and it restarts." if login["service"] == "neo4j" else ""
+        confirm(f"This replaces all data in {what}.{outage}", database.platform)
     with database.held("db_receive", [] if path else framed(stream), tier=login["tier"], path=path) as (name, held):
         if options["dry_run"]:
             with database.held("db_inspect", [line(login)], path=name) as (report, _stream):

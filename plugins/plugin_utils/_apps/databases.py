@@ -16,7 +16,7 @@ from .._catalog.sources import own_sources
 from . import external, services, spec, volumes
 from .inventory import Applications
 
-WITH_DUMPS, WITH_SHELL = ("dumps",), ("dumps", "shell")
+WITH_DUMPS, WITH_SHELL = ("dumps",), ("dumps", "files", "shell")
 # The stateful services whose clients programs/ops/service_db.py knows, each with its usual port and directory.
 SERVERS = {"mariadb": (3306, "/var/lib/mysql"), "rabbitmq": (5672, "/var/lib/rabbitmq")}
 
@@ -25,6 +25,12 @@ def able_to(clients: t.Container[str]) -> list[str]:
     """The services whose descriptors offer one of these clients."""
     offers = [source.descriptor.get("offers") or {} for source in own_sources()]
     return sorted(offer["name"] for offer in offers if offer.get("client", "") in clients)
+
+
+def candidates(clients: t.Sequence[str], wanted: str, used: t.Collection[str]) -> list[str]:
+    """Returns the services to choose from. One that dumps its files needs its name if there is another."""
+    able = able_to(clients)
+    return able if not wanted and set(able) & set(used) else able_to([*clients, "files"])
 
 
 class NoDatabase(AnsibleError):
@@ -95,14 +101,21 @@ def managed_by(applications: Applications, app: str) -> list[str]:
 
 
 def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequence[str]) -> dict[str, t.Any]:
-    """The service, and the hosts that have it. It has no secret. Raises NoDatabase."""
+    """Returns the service, its hosts, and the applications to restart after an import. It has no secret.
+
+    Raises NoDatabase.
+    """
     inventory = applications.inventory
     entries = inventory.applications()
     if app not in entries:
         raise NoDatabase(f"There is no application {app!r}. platform_apps has: {', '.join(entries) or 'none'}.")
     own = applications.read(app, spec.SHAPING)["uses"]
-    service = chosen(app, wanted, own, managed_by(applications, app), able_to(clients))
-    return {"service": service, "hosts": sorted(applications.providers[service]["hosts"])}
+    managed = managed_by(applications, app)
+    service = chosen(app, wanted, own, managed, candidates(clients, wanted, [*own, *managed]))
+    provider = applications.providers[service]
+    clients = provider["clients"] if provider["backup"]["restart_clients"] else []
+    restarts = [name for name in clients if provider["name"] in applications.catalog[name]["backup"]["after"]]
+    return {"service": service, "hosts": sorted(provider["hosts"]), "restarts": restarts}
 
 
 def login_of(applications: Applications, app: str, service: str) -> dict[str, t.Any]:

@@ -305,7 +305,11 @@ OFFERS: Spec = {
         **table("An account, as the lookup app_accounts gives it to the tier's role."),
         "default": {"name": "{username}", "password": "{password}", "state": "{state}"},
     },
-    "client": text("What the db.py of a built-in database gives to `corrente db`: a `shell`, or also `dumps`.", choices=["", "shell", "dumps"]),
+    "client": text(
+        "What the db.py of a built-in database gives to `corrente db`: a `shell`, also `dumps`, or also dumps of its "
+        "`files`. A service with `dumps` is chosen first if none is named.",
+        choices=["", "shell", "dumps", "files"],
+    ),
     "user": text("One user name for all applications. By default each has its own."),
     "numbered": optional("Applications get numbered databases. With the field `separate` of `variables`, the default is one for each.", NUMBERED),
     "data": optional("What an application stores there. Settings that would lose it are refused.", DATA),

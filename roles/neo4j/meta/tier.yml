@@ -28,7 +28,7 @@ validation:
     - {name: neo4j_applier_password, with: [applier]}
 offers:
   name: neo4j
-  client: shell
+  client: files
   port: 7687
   variables: {edition: neo4j_edition}
   choices:
