@@ -54,7 +54,7 @@ team:
 unattended:
   run: pytest tests/e2e/one_host/test_unattended.py
   lane: one-host
-  minutes: 5
+  minutes: 8
   paths: [roles/tls, roles/healing, roles/prometheus, "plugins/*/_pki", "plugins/*/_host", programs/watch]
 off-site-backups:
   run: pytest tests/e2e/one_host/test_off_site_backups.py

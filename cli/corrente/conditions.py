@@ -84,6 +84,20 @@ def out_of_line(project: Project, known: Answers, only: list[Tier] | None) -> li
     return reconcile.in_words(actions, lambda words: project.command(shlex.join(words)).strip("`"))
 
 
+def worse_releases(project: Project, known: Answers, only: list[Tier] | None) -> list[str]:
+    """Returns the new releases that are worse than the one before, each with the command that rolls it back."""
+    hosts: dict[tuple[str, str], list[str]] = {}
+    for host, answer in known.items():
+        # A host that has not been deployed since an upgrade has no such key.
+        for app, sentence in answer.get("worse", {}).items():
+            if only is None or app in (tier.name for tier in only):
+                hosts.setdefault((app, sentence), []).append(host)
+    found = []
+    for (app, sentence), names in hosts.items():
+        found.append(f"{', '.join(names)}: {sentence} {project.command(f'rollback {app}')} rolls it back.")
+    return found
+
+
 def evaluate(
     project: Project, answers: Answers, only: list[Tier] | None, lock_hosts: t.Sequence[str] = ()
 ) -> tuple[list[str], list[str]]:
@@ -95,6 +109,7 @@ def evaluate(
         notes.append(f"The disks and backups of {host} were not checked. {answers[host].message.splitlines()[0]}")
     advice = {"disk": f" {project.command('playbook clean')} removes unused images."}
     faults = [] if holders or only else kept_access(project, known)
+    faults += worse_releases(project, known, only)
     differences = [] if holders else out_of_line(project, known, only)
     for host, answer in known.items():
         for each in answer["conditions"]:

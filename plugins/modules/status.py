@@ -127,7 +127,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base import
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import observation, stored
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import access, conditions, serving
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import access, conditions, release_watch, serving
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
@@ -162,6 +162,9 @@ def main() -> t.NoReturn:
         # The report has a row for each member and none for the host.
         list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
         list(tiers.values())[-1]["faults"] += [each.text for each in conditions.of_host(module.params["root"], 0)]
+    for app, sentence in release_watch.reports(module.params["root"], time.time()).items():
+        if app in tiers:
+            tiers[app]["faults"].append(f"{sentence} `corrente rollback {app}` rolls it back.")
     directory = module.params["backups"]
     problems = backup_problems(directory, module.params["backup_tiers"])
     found = {"tiers": tiers, "backups": backups(directory), "backup_problems": problems, "former": former()}

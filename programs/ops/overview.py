@@ -5,11 +5,12 @@ from __future__ import annotations
 
 import dataclasses
 import pathlib
+import time
 
 from ...plugins.module_utils._base import certificate_series
 from ...plugins.module_utils._base.files import Json, read_json
 from ...plugins.module_utils._desired import observation, stored
-from ...plugins.module_utils._host import access, conditions, platform_lock
+from ...plugins.module_utils._host import access, conditions, platform_lock, release_watch
 from ...plugins.module_utils._host.deployments import Deployments
 from ...plugins.module_utils._release.on_disk import Releases
 
@@ -26,6 +27,7 @@ def problems(backup_place: int) -> Json:
         "holder": platform_lock.live_holder(root()),
         "people": access.granted(),
         "compared": observation.for_status(root()),
+        "worse": release_watch.reports(root(), time.time()),
     }
 
 

@@ -11,7 +11,7 @@ import urllib.parse
 from ...plugins.module_utils._base import docker
 from ...plugins.module_utils._base.files import Json
 
-TIER = "novacorrente.tier"
+TIER, APP, RELEASE = "novacorrente.tier", "novacorrente.app", "novacorrente.release"
 SERVICE = "com.docker.compose.service"
 PROJECT = "com.docker.compose.project"
 ONE_OFF = "com.docker.compose.oneoff"

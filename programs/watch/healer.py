@@ -15,7 +15,7 @@ import typing as t
 
 from ...plugins.module_utils._base import files, locks, port_check, web
 from ...plugins.module_utils._base.files import Json
-from . import healing, health, metrics, peers, readings
+from . import healing, health, metrics, new_releases, peers, readings
 from .engine import PROJECT, SERVICE, TIER, Engine, label
 from .healing import Record
 from .metrics import Sample
@@ -42,6 +42,8 @@ class Healer:
         self.reasons: dict[str, str] = {}
         self.counts: collections.Counter[str] = collections.Counter()
         self.checked = float("-inf")
+        # The metrics of new releases that are worse than the one before.
+        self.worse: list[Sample] = []
         # During an upgrade, the program is replaced before its settings.
         self.lock_hosts: list[str] = settings.get("lock_hosts") or [settings["lock_host"]]
         self.busy = threading.Lock()
@@ -75,7 +77,8 @@ class Healer:
         # Of two slots, the one that runs and started last.
         ordered = sorted(mine, key=lambda each: (each["State"]["Status"] == "running", each["State"]["StartedAt"]))
         containers = {f"{label(each, TIER)}/{label(each, SERVICE)}": each for each in ordered}
-        stopped, verdicts = health.stopped_processes(), health.proxy_verdicts(containers.values())
+        proxies = health.proxy_answers(containers.values())
+        stopped, verdicts = health.stopped_processes(), health.proxy_verdicts(proxies)
         records = {}
         for key, container in containers.items():
             port = self.settings["tiers"][label(container, TIER)]["handshake"]
@@ -85,6 +88,7 @@ class Healer:
             answers = answers and (not url or port_check.passes(url, port_check.timeout_of(container)))
             records[key] = healing.updated(self.records.get(key, Record()), health.seen_of(container, stopped, answers), self.policy, time.time())
         self.records, self.checked = records, time.monotonic()
+        self.worse = new_releases.check(self.settings["root"], containers, records, proxies, time.time())
         return containers
 
     def save(self, records: t.Mapping[str, Record]) -> None:
@@ -131,6 +135,7 @@ class Healer:
     def samples(self) -> t.Iterator[Sample]:
         yield Sample("platform_healing_checked_timestamp_seconds", time.time())
         yield from self.fence.samples() if self.fence else ()
+        yield from self.worse
         for key, record in self.records.items():
             labels = dict(zip(("tier", "service"), key.split("/", 1), strict=True))
             yield Sample("platform_healing_restarts_total", self.counts[key], labels)

@@ -27,16 +27,27 @@ def stopped_processes(proc: str = "/proc") -> dict[int, int]:
     return found
 
 
-def proxy_verdicts(containers: t.Iterable[Json]) -> dict[tuple[str, str], bool]:
-    """Whether an application's containers pass the health check of the proxy beside them, by Compose project and service."""
+def proxy_answers(containers: t.Iterable[Json]) -> dict[str, Json]:
+    """Returns what each application's proxy says of its containers and their answers, by Compose project."""
     found = {}
     for container in containers:
         published = (container["NetworkSettings"]["Ports"] or {}).get(PROXY_PORT)
         if label(container, SERVICE) == PROXY and published:
             # A proxy that does not answer has a health check of its own.
             with contextlib.suppress(*web.FAILURES, KeyError):
-                answer = json.loads(web.fetch(published[0]["HostIp"], int(published[0]["HostPort"]), READY, web.unverified(), accepted=(200, 503)))
-                found.update({(label(container, PROJECT), name): bool(replica["health"]["passed"]) for name, replica in answer["replicas"].items()})
+                address, port = published[0]["HostIp"], int(published[0]["HostPort"])
+                answer = web.fetch(address, port, READY, web.unverified(), accepted=(200, 503))
+                found[label(container, PROJECT)] = json.loads(answer)
+    return found
+
+
+def proxy_verdicts(answers: t.Mapping[str, Json]) -> dict[tuple[str, str], bool]:
+    """Returns whether an application's containers pass the health check of its proxy, by project and service."""
+    found = {}
+    for project, answer in answers.items():
+        with contextlib.suppress(KeyError):
+            for name, replica in answer["replicas"].items():
+                found[project, name] = bool(replica["health"]["passed"])
     return found
 
 

@@ -24,6 +24,13 @@ alerts:
     labels: {severity: warning}
     annotations:
       summary: "{{ $labels.tier }} on {{ $labels.member }} has missed a rollout and is stopped. Run corrente deploy."
+  - alert: ReleaseWorse
+    expr: max by (tier, how) (platform_release_worse) == 1
+    labels: {severity: critical}
+    annotations:
+      summary: >-
+        The new release of {{ $labels.tier }} {{ $labels.how }}, and the one before did not.
+        Run corrente rollback {{ $labels.tier }}.
   - alert: SingletonDown
     expr: max by (tier) (platform_singleton_active) == 0
     for: 2m

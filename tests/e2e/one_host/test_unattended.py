@@ -5,9 +5,11 @@ import collections
 import contextlib
 import http.client
 import json
+import re
 import shlex
 import socket
 import ssl
+import time
 
 import pytest
 
@@ -97,3 +99,24 @@ def test_a_test_alert_reaches_the_channel(notes):
 
     notes.corrente("playbook", "alert_test")
     support.wait_for("the alert", lambda: "TestAlert" in received(), 120, 2)
+
+
+def test_a_release_that_crashes_after_its_run_is_reported_and_rolled_back(notes):
+    def summaries():
+        pages = map(json.loads, notes.site.on_host("cat /run/e2e-pages").splitlines())
+        own = [page for page in pages if page["groupLabels"]["alertname"] == "ReleaseWorse"]
+        return [alert["annotations"]["summary"] for page in own for alert in page["alerts"]]
+
+    notes.edit(lambda apps: apps["other"]["env"].update(RELEASE="the next"))
+    notes.machine.commit(notes.directory)
+    notes.corrente("deploy", "other")
+    time.sleep(60)
+    notes.corrente("status", "other")
+    container = notes.site.container_of("other")
+    notes.site.on_host(f"kill -KILL $(docker inspect -f '{{{{.State.Pid}}}}' {container})")
+    print(f"Notified {support.wait_for('the alert', summaries, 120, 2):.0f} s after the crash")
+    assert "Run corrente rollback other." in summaries()[0]
+    said = notes.refused("status", "other")
+    assert "The new release of other has restarted" in said
+    notes.type(re.search("`(corrente .*?)` rolls it back", said)[1])
+    notes.corrente("status", "other")

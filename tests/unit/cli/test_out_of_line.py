@@ -50,3 +50,10 @@ def test_the_differences_and_the_command_that_helps(monkeypatch, first, second, 
     monkeypatch.setattr(conditions, "layout_of", lambda _project: types.SimpleNamespace(tiers=TIERS))
     project = mock.Mock(command=lambda words: f"`corrente -e prod {words}`")
     assert conditions.evaluate(project, {"a": first, "b": second}, [TIERS[only]] if only else None)[0] == said
+
+
+@pytest.mark.parametrize(("only", "is_said"), [("", True), ("web", True), ("blog", False)])
+def test_a_release_that_is_worse_is_named_with_its_rollback(only, is_said):
+    project, worse = mock.Mock(command=lambda words: f"`corrente {words}`"), {**answer(2), "worse": {"web": "It errs."}}
+    faults = conditions.evaluate(project, {"a": worse, "b": worse, "c": answer(2)}, [TIERS[only]] if only else None)[0]
+    assert faults == ["a, b: It errs. `corrente rollback web` rolls it back."] * is_said

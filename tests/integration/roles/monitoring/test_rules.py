@@ -93,6 +93,7 @@ CASES = {
     "ProbesMissing": one('up{job="members"}', 0, 1),
     "RedisFull": one('redis_memory_used_bytes{server="queue"}', 91, 89, beside={'redis_memory_max_bytes{server="queue"}': 100}),
     "RedisReplicaDisconnected": one("redis_master_link_up", 0, 1),
+    "ReleaseWorse": one("platform_release_worse", 1, "1x5 stale"),
     "RestoreDrillFailed": one("restore_drill_last_result", 0, 1),
     "RestoreNotProven": one("restore_drill_last_success_timestamp_seconds", -35 * DAY, -34 * DAY),
     "RestoreNotProven 1d": one("restore_drill_last_success_timestamp_seconds", "_", 1, 1445),
