@@ -62,7 +62,8 @@ def plan_lines(plan: Plan) -> list[str]:
             tiers_by_change.setdefault(f"{', '.join(hosts)}: {'; '.join([*starts, *changes])}", []).append(tier)
     lines = [f"{', '.join(tiers)} on {change}" for change, tiers in tiers_by_change.items()]
     # The table's notes follow its heading and its rows.
-    return [*lines, *plan["table"][plan["changes"] + 1 :]]
+    rows = sum(len(planned["new"]) + len(planned["roll"]) for planned in plan["tiers"].values())
+    return [*lines, *plan["table"][rows + 1 if rows else 0 :]]
 
 
 def measurement(report: Values) -> dict[str, t.Any] | None:

@@ -114,4 +114,4 @@ def with_changes(plan: Plan, lines: t.Sequence[str]) -> Plan:
     text = [line for line in plan["text"].splitlines() if not line.startswith(NOTHING)]
     rows = [line for line in plan["table"] if not line.startswith(NOTHING)]
     changes = plan["changes"] + len(lines)
-    return {**plan, "changes": changes, "text": "\n".join([*lines, *text]), "table": [*lines, *rows]}
+    return {**plan, "changes": changes, "text": "\n".join([*lines, *text]), "table": [*rows, *lines]}

@@ -37,10 +37,9 @@ def moves(run: Run, tiers: t.Iterable[str]) -> dict[str, str]:
     """Returns the new host of each singleton that a deployment of these tiers moves, or starts for the first time."""
     found = {}
     for name in () if run.back_to or run.apart else tiers:
-        entry = run.catalog[name]
-        if intent.is_singleton(entry) and name not in run.record.unchanged.alone:
-            if (host := chosen(run, name)) != run.desired.apps.get(name, App()).active:
-                found[name] = host
+        is_due = intent.is_singleton(run.catalog[name]) and name not in run.record.unchanged.alone
+        if is_due and (host := chosen(run, name)) != run.desired.apps.get(name, App()).active:
+            found[name] = host
     return found
 
 
@@ -60,7 +59,7 @@ def gates(run: Run, moved: t.Mapping[str, str]) -> list[Round]:
     for name, host in moved.items():
         planned = run.plan["tiers"][name]
         if host not in (*planned["new"], *planned["roll"]):
-            taken = release.hook(steps.Gate, run.catalog[name], "gate restarted", phase=AFTER)
+            taken = release.hook(steps.Gate, run.catalog[name], phase=AFTER, lasting=True)
             found.append(turns.chore(name, host, taken))
     return found
 

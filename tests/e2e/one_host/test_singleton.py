@@ -78,6 +78,6 @@ def test_a_deployment_takes_it_from_a_host_that_is_gone(notes):
     assert notes.corrente("run", "clock", "--", "echo", "mine").stdout.split() == [b"mine"]
     assert processes(notes) == before
 
-    assert f"clock moves from gone to {notes.site.hosts[0]}." in notes.said("deploy")
+    assert "clock moves from gone to node1." in notes.said("deploy")
     assert processes(notes) == [*before, "two"] and job_runs(notes) > runs
     notes.corrente("status", "clock")

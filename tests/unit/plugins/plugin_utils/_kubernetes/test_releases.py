@@ -44,6 +44,11 @@ def test_the_default_deployment():
     assert {container[f"{kind}Probe"]["httpGet"]["path"] for kind in ("startup", "readiness", "liveness")} == {"/health"}
 
 
+def test_a_singleton_has_one_pod_that_ends_before_the_next_starts():
+    deployment = of_kind(wanted(singleton=True), "Deployment")["spec"]
+    assert (deployment["replicas"], deployment["strategy"]) == (1, {"type": "Recreate"})
+
+
 @pytest.mark.parametrize(("user", "uid"), [("", 10100), ("0", 10100), ("node", 10100), ("1000:50", 1000)])
 def test_a_pod_has_a_uid_other_than_root(user, uid):
     assert of_kind(wanted(user=user), "Deployment")["spec"]["template"]["spec"]["containers"][0]["securityContext"]["runAsUser"] == uid

@@ -1,0 +1,13 @@
+---
+minor_changes:
+  - "platform_apps - ``singleton: true`` runs a worker or a job on one host of its group, and never twice. A deployment
+    moves it while its host is off, and the alert ``SingletonDown`` says that this is needed. On Kubernetes it means one
+    replica and ``Recreate``."
+  - validate - ``APP_SINGLETON`` warns of a known scheduler, such as Celery's beat, that is no singleton.
+  - healing - ``corrente status`` and the alert ``ReleaseWorse`` name a release that restarts or errs in the ten minutes
+    after its run, if the one before did not.
+  - neo4j - ``neo4j_apoc`` loads APOC Core. ``images/neo4j`` includes it, and ``corrente import compose`` sets it for
+    ``NEO4J_PLUGINS``.
+  - corrente - ``db dump`` and ``db import`` work for Neo4j Community, with the files of ``neo4j-admin database dump``.
+bugfixes:
+  - corrente - ``db tunnel`` prints the address and the login of Neo4j as variables. Its drivers refused the URL.
