@@ -13,7 +13,7 @@ RUN copy="mvn --batch-mode --quiet dependency:copy-dependencies -DincludeScope=r
     && $copy -Dprogram=neo4j -DoutputDirectory=home/lib && $copy -Dprogram=cypher-shell -DoutputDirectory=home/shell \
     && cd home/shell && for jar in *.jar; do if [ -e "../lib/$jar" ]; then ln -sf "../lib/$jar" .; fi; done
 # For neo4j_apoc. Maven Central lacks the newest patch releases of APOC, so the first of the series is made to fit:
-# it needs Guava, its own Commons Lang would hide the server's newer one, and it would load a Hadoop that lacks libraries.
+# it needs Guava, its own Commons Lang would hide the server's newer one, and it would load an incomplete Hadoop.
 WORKDIR /build/apoc
 RUN copy="mvn --batch-mode --quiet dependency:copy" \
     && $copy -DoutputDirectory=../home/lib -Dartifact=com.google.guava:guava:33.3.1-jre \

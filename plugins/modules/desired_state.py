@@ -84,7 +84,12 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation, singletons, stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import (
+    holds,
+    observation,
+    singletons,
+    stored,
+)
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, as_json
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine

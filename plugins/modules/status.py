@@ -127,7 +127,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base import
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import observation, stored
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import access, conditions, release_watch, serving
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import (
+    access,
+    conditions,
+    release_watch,
+    serving,
+)
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER

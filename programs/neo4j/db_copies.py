@@ -14,7 +14,7 @@ from ..ops_base import db_client
 from ..ops_base.session import Refusal
 from .agent import replace, snapshot
 from .agent.member import Member
-from .agent.session import alone
+from .agent.session import alone, demand_no_order
 
 # Below the data directory, so that a rename moves a graph. Neo4j ignores them.
 DUMP, IMPORT = ".dump", ".import"
@@ -68,6 +68,7 @@ def copy_graph(member: Member) -> None:
     remove(member, DUMP)
     make(member, DUMP)
     with alone(member):
+        demand_no_order(member)
         if not (pid := member.process()):
             raise Problem("GONE", "Neo4j does not run.")
         snapshot.take(member.data, member.data / COPY, pid, member.max_pause)
@@ -77,6 +78,7 @@ def swap_graph(member: Member) -> None:
     """Puts INCOMING in place of the graph. The server has stopped."""
     work = member.data / IMPORT
     with alone(member):
+        demand_no_order(member)
         if member.process():
             raise Problem("FAILED", "A server still uses the data.")
         replace.demand_whole(work, member.edition)

@@ -128,7 +128,8 @@ class Fence:
 
     def hold_singletons(self, has_majority: bool) -> None:
         """Keeps the singletons that may have moved from starting with the engine. The healer starts the others."""
-        for name, role in singletons.due(self.root, Desired.of(self.known()), self.host if has_majority else "").items():
+        host = self.host if has_majority else ""
+        for name, role in singletons.due(self.root, Desired.of(self.known()), host).items():
             singletons.begin(self.root, name, role)
 
     def samples(self) -> list[Sample]:

@@ -38,7 +38,7 @@ class Sight:
 
 @dataclasses.dataclass(frozen=True)
 class Watch:
-    """``shown`` has the troubles of this release, and ``before`` those of the one before. ``found`` are the new ones."""
+    """``shown`` has the troubles of this release, and ``before`` those of the last. ``found`` are the new ones."""
 
     set: str = ""
     since: float = 0

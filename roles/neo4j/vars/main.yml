@@ -19,7 +19,8 @@ __neo4j_apoc_check:
     - -c
     - >-
       ls {{ __neo4j_labs }}/apoc-*-core.jar ||
-      { echo neo4j_apoc is true, and the image has no APOC. Accepted is an official image, or images/neo4j. >&2; false; }
+      { echo neo4j_apoc is true, and the image has no APOC.
+      Accepted is an official image, or images/neo4j. >&2; false; }
 
 # Where gates read the newest number of the outbox.
 __neo4j_gate_outbox:

@@ -56,8 +56,9 @@ def site(tmp_path_factory):
     with found.server("neo4j", START, files) as container:
         # It ends with the server.
         with subprocess.Popen(["docker", "logs", "--follow", container], stdout=subprocess.PIPE, text=True) as log:
-            assert any("Started." in line for line in log.stdout), found.run("docker", "logs", container).stdout.decode()
+            has_started = any("Started." in line for line in log.stdout)
             log.terminate()
+        assert has_started, found.run("docker", "logs", container).stdout.decode()
         ask(f"CREATE USER `{fields['username']}` SET PASSWORD '{fields['password']}' CHANGE NOT REQUIRED")
         ask("CREATE CONSTRAINT names FOR (p:Person) REQUIRE p.name IS UNIQUE")
         ask(GRAPH)
@@ -107,10 +108,10 @@ def test_an_import_brings_the_dumped_graph_back_and_can_be_undone(site, dump):
     assert content() == later
 
 
-@pytest.mark.parametrize("damage", [lambda dump: dump[: len(dump) // 2], lambda _dump: b"CREATE (n);"], ids=["half", "text"])
-def test_a_bad_dump_changes_nothing(site, dump, damage):
+@pytest.mark.parametrize("kind", ["half", "text"])
+def test_a_bad_dump_changes_nothing(site, dump, kind):
     before = content()
-    said = load(site, given=damage(dump), status=2)
+    said = load(site, given=dump[: len(dump) // 2] if kind == "half" else b"CREATE (n);", status=2)
     assert "neo4j-admin database dump" in said and "The data is as it was." in said
     assert content() == before and not leftovers(site)
 

@@ -203,7 +203,11 @@ def test_the_descriptors_say_which_services_have_dumps():
 
 @pytest.mark.parametrize(
     ("wanted", "used", "taken"),
-    [("", ["neo4j", "redis"], "neo4j"), ("", ["neo4j", "mongodb"], "mongodb"), ("neo4j", ["neo4j", "mongodb"], "neo4j")],
+    [
+        ("", ["neo4j", "redis"], "neo4j"),
+        ("", ["neo4j", "mongodb"], "mongodb"),
+        ("neo4j", ["neo4j", "mongodb"], "neo4j"),
+    ],
 )
 def test_a_dump_of_neo4j_needs_its_name_beside_another_database(wanted, used, taken):
     assert databases.chosen("shop", wanted, used, [], databases.candidates(databases.WITH_DUMPS, wanted, used)) == taken

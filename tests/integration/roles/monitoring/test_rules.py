@@ -99,7 +99,7 @@ CASES = {
     "RestoreNotProven 1d": one("restore_drill_last_success_timestamp_seconds", "_", 1, 1445),
     "RestoreSlow warning": one("restore_drill_rto_seconds", 9001, 8999),
     "RestoreSlow critical": one("restore_drill_rto_seconds", 12001, 11999),
-    "SingletonDown": one('platform_singleton_active{member="h2"}', "1x5 stale", 1, beside={"platform_singleton_active": 0}),
+    "SingletonDown": one('platform_singleton_active{a="b"}', "1x5 stale", 1, beside={"platform_singleton_active": 0}),
     "TierDown": one(probe("redis", "h2"), 0, 1, beside={probe("redis"): 0}),
     "TierDown worker": one('api_pipeline_silent_seconds{part="TIER"}', 121, 119, beside={'api_dependency_up{dependency="redis"}': 1}),
     "TierDown scheduler": one('api_dependency_up{dependency="redis"}', 1, 0, beside={'api_pipeline_silent_seconds{part="TIER"}': 121}),

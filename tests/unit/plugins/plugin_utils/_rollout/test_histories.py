@@ -72,7 +72,7 @@ MOVES = {
     "its host returns": ([LOSS, ON], ["a"], 0),
     "a deployment moves it": ([LOSS, DEPLOY], ["b"], TAKEOVER_SECONDS),
     "it stays where it was moved": ([LOSS, DEPLOY, ON, DEPLOY], ["b"], TAKEOVER_SECONDS),
-    "its only host is replaced": ([Step("place", "beat a"), LOSS, Step("place", "beat c"), ON], ["c"], TAKEOVER_SECONDS),
+    "its one host is replaced": ([Step("place", "beat a"), LOSS, Step("place", "beat c"), ON], ["c"], TAKEOVER_SECONDS),
 }
 
 
