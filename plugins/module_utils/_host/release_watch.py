@@ -11,7 +11,6 @@ from __future__ import annotations
 import dataclasses
 import json
 import pathlib
-import typing as t
 
 from .._base import files
 
@@ -80,8 +79,9 @@ def last_known_good(root: str, app: str) -> tuple[str, Sight]:
 def read(root: str, app: str) -> Watch:
     """Returns what the healer has stored. A file that cannot be read counts as none."""
     try:
-        stored: dict[str, t.Any] = files.read_json(pathlib.Path(root, app, FILE), {})
-        return Watch(**{key: tuple(value) if isinstance(value, list) else value for key, value in stored.items()})
+        stored = files.read_json(pathlib.Path(root, app, FILE), {})
+        stored.update({key: tuple(value) for key, value in stored.items() if isinstance(value, list)})
+        return Watch(**stored)
     except (ValueError, TypeError):
         return Watch()
 

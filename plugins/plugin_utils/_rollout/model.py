@@ -33,6 +33,7 @@ class Update(t.TypedDict):
     check_reload: bool
     tested: bool
     drain_first: bool
+    singleton: bool
 
 
 class Finding(t.TypedDict):

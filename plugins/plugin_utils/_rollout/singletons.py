@@ -99,8 +99,8 @@ def move(reconciler: Reconciler, tiers: t.Iterable[str]) -> Flow[t.Sequence[Roun
         return []
     yield from reconciler.observe()
     silent: set[str] = set()
-    for name, hosts in former.items():
-        silent.update((yield from stop_elsewhere(reconciler, name, hosts)))
+    for name in moved:
+        silent.update((yield from stop_elsewhere(reconciler, name, former[name])))
     if run.stopped():
         return []
     if silent:
