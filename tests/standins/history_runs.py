@@ -36,6 +36,7 @@ GRAPH = "neo4j"
 APPS = {
     "web": {"port": 80, "routes": ["/"], "uses": [STORE], "before_deploy": "migrate"},
     "job": {"schedule": "0 3 * * *", "uses": [STORE]},
+    "beat": {"singleton": True, "uses": [STORE]},
     "applier": {"strategy": "stop_first", "uses": [STORE, GRAPH]},
 }
 PASS = {"verdict": "pass", "elapsed": 0, "observed": {"evidence": "None failed."}, "reasons": []}
@@ -262,6 +263,8 @@ class Attempt:
             return self.make("", "say", lambda: self.world.hear(call.arguments["lines"]))
         if call.module == "rollout_lock":
             return self.lock(dict(call.arguments))
+        if call.module == "clock":
+            self.world.waited += call.arguments["wait"]
         if not call.host or call.module == "alert_silence":
             return {}
         word = call.arguments.get("state") or call.arguments.get("name") or call.module or call.command

@@ -104,6 +104,7 @@ UPDATE: Spec = {
     "canary": flag("The first new member is compared with the others before they follow."),
     "check_reload": flag("The gate is asked after a reload too, and a failure restores the files from before. For live files that come from outside."),
     "tested": flag("For an application: a new release must pass a test on a copy of its data."),
+    "singleton": flag("For an application on hosts: its command runs on one host, and the other members are standbys."),
     "checks_data": flag("The hook migrate checks whether a release fits the data. A dry run skips that check, and says so."),
     "drain_first": flag("The drain may take long, so maintenance drains the member before it asks the gates of the host's tiers."),
     "outage": text("What the plan announces if a member's restart is an outage although others run."),
@@ -304,7 +305,11 @@ OFFERS: Spec = {
         **table("An account, as the lookup app_accounts gives it to the tier's role."),
         "default": {"name": "{username}", "password": "{password}", "state": "{state}"},
     },
-    "client": text("What the db.py of a built-in database gives to `corrente db`: a `shell`, or also `dumps`.", choices=["", "shell", "dumps"]),
+    "client": text(
+        "What the db.py of a built-in database gives to `corrente db`: a `shell`, also `dumps`, or also dumps of its "
+        "`files`. A service with `dumps` is chosen first if none is named.",
+        choices=["", "shell", "dumps", "files"],
+    ),
     "user": text("One user name for all applications. By default each has its own."),
     "numbered": optional("Applications get numbered databases. With the field `separate` of `variables`, the default is one for each.", NUMBERED),
     "data": optional("What an application stores there. Settings that would lose it are refused.", DATA),
