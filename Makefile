@@ -192,6 +192,7 @@ bench: programs converge pipeline ## Measure a converge that has nothing to do, 
 	@$(env); python tests/benchmarks/bench_gates.py
 	@$(env); python tests/benchmarks/bench_roll.py
 	@$(env); python tests/benchmarks/bench_backup.py
+	@$(env); $(harness) python tests/benchmarks/bench_restore.py
 	@$(env); python tests/benchmarks/bench_pipeline.py
 	@$(env); $(harness) python tests/benchmarks/bench_owner.py $(if $(BESIDE),--beside $(BESIDE))
 	@$(env); tools/images.py --json postgresql >/dev/null

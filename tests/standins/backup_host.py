@@ -111,14 +111,15 @@ class BackupHost:
     def restore(self, *options: str) -> t.Any:
         return self.succeed("restore", "--into-place", *options)[self.tier]
 
-    def recover(self) -> None:
-        """As disaster_recovery.yml does it: only the repository is left, and the server is empty."""
+    def recover(self) -> t.Any:
+        """As disaster_recovery.yml does it: only the repository is left, and the server is empty. Returns the report."""
         shutil.rmtree(self.directory)
         self.server.recreate()
         self.directory.mkdir()
         (self.directory / "recovery.json").write_text(json.dumps({self.tier: None}))
-        self.restore("--no-safety-copy", "--recovery")
+        report = self.restore("--no-safety-copy", "--recovery")
         (self.directory / "recovery.json").unlink()
+        return report
 
     @contextlib.contextmanager
     def paused(self, where: str, *arguments: str, kill: bool = False) -> t.Iterator[None]:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Migrations that fail or destroy data, and changes of settings that would hide data."""
+"""A restore by application, migrations that fail or destroy data, and changes of settings that would hide data."""
 
 import re
 
@@ -32,6 +32,29 @@ def state(notes):
 
 def add_notes(notes):
     assert [notes.write(number)[0] for number in range(5)] == [200] * 5
+
+
+def test_a_restore_takes_all_stores_of_an_application_to_one_moment_and_its_undo_is_exact(notes):
+    with notes.unnoticed("the scheduled backup of one moment"):
+        notes.site.on_host("systemctl start platform-backup-together.service")
+        moment = notes.moment()
+    listed = notes.said("backups", "--app", "web")
+    assert "web, worker: postgresql, redis, volumes together" in listed and "not exact" not in listed.splitlines()[1]
+    assert "redis stays as it is" in notes.refused("restore", "postgresql", "--to", moment)
+
+    add_notes(notes)
+    new = state(notes)
+    with visitors.traffic(notes.count, 1) as visits:
+        restore = pages.command("docs/runbooks/data-lost.md", "--app", application="web", time=moment)
+        shown = notes.type(f"{restore} --yes")
+    visits.assert_none_failed("the other application")
+    assert "This returns the data of web, worker to" in shown and "The restored data are backed up." in shown
+    stores = [set(names) for names in notes.stored().values()]
+    assert len(set.union(*stores) - set.intersection(*stores)) <= 1 and set.union(*stores) < set(new["files"])
+
+    (undo,) = re.findall(r"To undo it: (.*?), or", shown)
+    notes.type(f"{undo} --yes")
+    assert state(notes) == new
 
 
 def test_a_failing_migration_leaves_the_site_and_its_worker_on_the_old_release(notes):

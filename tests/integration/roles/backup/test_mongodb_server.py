@@ -126,6 +126,38 @@ def next_second():
     return moment
 
 
+@pytest.mark.parametrize("by", ["a restore", pytest.param("the application", marks=pytest.mark.rare)])
+def test_a_collection_that_was_replaced_leaves_no_stray_one_in_a_later_restore(host, by):
+    shop = host.server.client.shop
+    host.server.write("orders", "old")
+    moment = host.back_up()
+    if by == "a restore":
+        host.restore(f"--to={moment}")
+    else:
+        host.server.write("incoming", "old")
+        shop.incoming.rename("orders", dropTarget=True)
+    host.server.write("orders", "new")
+    moment = host.back_up()
+    host.restore(f"--to={moment}")
+    assert (shop.list_collection_names(), host.server.read()) == (["orders"], {"orders": "new"})
+
+
+def test_a_recovery_has_the_result_of_a_restore_or_says_that_it_lacks_it(host):
+    host.server.write("orders", "good")
+    moment = host.back_up()
+    host.server.write("orders", "damage")
+    host.restore(f"--to={moment}")
+    is_listed = host.succeed("points")["mongodb"].get("restored")
+    notes = host.recover()["notes"]
+    assert host.server.read() == {"orders": "damage"}
+    assert is_listed and any("from before the restore" in note for note in notes)
+
+    host.restore(f"--to={moment}")
+    assert host.succeed("after-restore", "mongodb")["lines"] == ["The restored data are backed up."]
+    assert not host.succeed("points")["mongodb"]["restored"]
+    assert not host.recover()["notes"] and host.server.read() == {"orders": "good"}
+
+
 @pytest.mark.rare
 def test_a_write_during_a_restore_is_in_a_backup_although_the_oplog_rolls_over(host):
     host.server.write("orders", "old")
