@@ -197,13 +197,13 @@ def upload_slot() -> t.Iterator[None]:
             UPLOADS.release()
 
 
-def store(settings: Settings, tier: str, manifest: Json, state: Json, tags: t.Mapping[str, str]) -> list[str]:
+def store(settings: Settings, tier: str, manifest: Json, state: Json, tags: Json | None = None) -> list[str]:
     """Give the set to every repository, and count in `state` those that took it. Returns what went wrong.
 
     Another backup host that is off is no failure.
     """
     problems, number = [], take_number(settings, tier, manifest["to"])
-    silent, more = peers.silent(settings), [f"{name}={value}" for name, value in tags.items()]
+    silent, more = peers.silent(settings), [f"{name}={value}" for name, value in (tags or {}).items()]
     for path in settings.repositories:
         if path in silent:
             continue

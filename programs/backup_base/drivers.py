@@ -15,13 +15,13 @@ One that REPLAYS also has these two. Its `revive` stops at the "position" of its
 These are optional:
 
     enter(config, ca_file, number, entry, oldest)          write the ledger's entry; those below `oldest` may go
-    dry_run(scratch, config, ca_file, home, revived)       in a drill: do what a restore does, without changing the platform; raises Failure
+    dry_run(scratch, config, ca_file, home, revived)       in a drill: a restore that leaves the platform as it is
     after_backup(config, ca_file, manifest)                a backup has succeeded, so data that a restore has replaced before it may go
     collect_rest(config, ca_file, home, previous)          the last manifest of a log that cannot be continued, or None
     leave_set(home)                                        another backup host's snapshot is about to replace the set
     names_of(manifest)                                     the buckets or volumes of a backup, if it may lack some
     ONE_AT_A_TIME = True                                   `only` is one name
-    BACKS_UP_DURING_RESTORE = True                         the exchange runs without the set's lock, because no backup can see half of it
+    BACKS_UP_DURING_RESTORE = True                         no backup can see half an exchange, so the set is not locked
     CONTINUES_FROM_SNAPSHOT = True                         another backup host's newer snapshot replaces this host's set
     STREAMS = True                                         a standby that hands back stores its log by one more backup
     MAY_HAVE_NO_BACKUP = True                              a disaster recovery goes on if no repository has a backup of it

@@ -193,9 +193,9 @@ def has_ended(slices: list[Json]) -> bool:
 
 
 def new_slice(member: pymongo.MongoClient[t.Any], home: pathlib.Path, after: tuple[int, int], until: tuple[int, int]) -> list[Json]:
-    """Write the entries behind `after` up to `until`; no slice where there is nothing. Raises CHAIN_BROKEN where the oplog does not go on from there.
+    """Write the entries behind `after` up to `until`, or up to the exchange of a restore. Without any, no slice.
 
-    The slice ends early at the exchange of a restore.
+    Raises CHAIN_BROKEN if the oplog does not go on from there.
     """
     if until <= after:
         return []

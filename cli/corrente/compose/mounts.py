@@ -31,8 +31,8 @@ ONLY_READ = re.compile(
 )
 # What a build installs or compiles. In development a volume keeps the mount of the code from covering it.
 DEPENDENCIES = re.compile(
-    r".*/(\.?venv|\.virtualenvs|vendor|bundle|gems|(site|dist)-packages|__pycache__|\.next|\.nuxt|\.angular|\.m2|\.gradle"
-    r"|deps|_build|target|obj|go/pkg)(/|$)"
+    r".*/(\.?venv|\.virtualenvs|vendor|bundle|gems|(site|dist)-packages|__pycache__|\.next|\.nuxt|\.angular"
+    r"|\.m2|\.gradle|deps|_build|target|obj|go/pkg)(/|$)"
 )
 SETTINGS_FILES = {".conf", ".ini", ".sh", ".sql", *CODE}
 MOST_FILES = 20

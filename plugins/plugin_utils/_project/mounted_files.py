@@ -79,7 +79,8 @@ def fix_for(missing: t.Sequence[str], is_all: bool, mount: SourceMount, build: B
         context, file = os.path.relpath(common), os.path.join(build.context, build.dockerfile)
         keys = f"`context: {context}` and `dockerfile: {os.path.relpath(file, context)}`"
         line = copy_line(os.path.relpath(mount.source, context), mount.path)
-        return f"That is outside the build's context. Set {keys} in build. In {place}, correct the paths and add {line}."
+        advice = f"Set {keys} in build. In {place}, correct the paths and add {line}."
+        return f"That is outside the build's context. {advice}"
     if is_all or len(tops(missing)) > MOST_LINES:
         return f"Add {copy_line(inside, mount.path)} to {place}."
     lines = [copy_line(f"{inside}/{name}", f"{mount.path}/{name}") for name in tops(missing)]
@@ -104,7 +105,8 @@ def lacking(mount: SourceMount, build: Build, root: str, files: t.Mapping[str, s
     if missing:
         is_all = not any(posixpath.normpath(f"{path}/{name}") in files for name in given)
         what = os.path.basename(mount.source) if is_file else named(tops(missing))
-        found.append(f"The image lacks {'the code: ' * is_all}{what}, {origin}. {fix_for(missing, is_all, mount, build)}")
+        advice = fix_for(missing, is_all, mount, build)
+        found.append(f"The image lacks {'the code: ' * is_all}{what}, {origin}. {advice}")
     if ignored:
         advice = "Remove from .dockerignore what the application needs. Data belongs into a volume."
         found.append(f"The image lacks {named(ignored)}, {origin}. {advice}")
@@ -115,8 +117,9 @@ def files_below(path: str, files: t.Mapping[str, str]) -> dict[str, str]:
     """By their names there. Empty and hidden files only keep a directory in Git, or come with a home directory."""
     prefix, found = resolved(path, files).rstrip("/") + "/", {}
     for name, content in files.items():
-        if content and name.startswith(prefix) and not re.fullmatch(r"\.[^/]*|.*\.git(ignore|keep)", name[len(prefix) :]):
-            found[name.removeprefix(prefix)] = content
+        below = name.removeprefix(prefix)
+        if content and name.startswith(prefix) and not re.fullmatch(r"\.[^/]*|.*\.git(ignore|keep)", below):
+            found[below] = content
     return found
 
 

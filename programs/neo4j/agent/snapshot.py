@@ -119,9 +119,9 @@ def take(
     max_pause: float,
     before_last: t.Callable[[], None] = lambda: None,
 ) -> tuple[float, float]:
-    """Bring the copy up to date. Returns the instant that it shows, and the seconds for which the server was paused. Raises Problem.
+    """Bring the copy up to date. Returns the instant that it shows, and the seconds for which the server was paused.
 
-    The instant follows the call of ``before_last``.
+    The instant follows the call of ``before_last``. Raises Problem.
     """
     prepare(copy)
     for number in range(ROUNDS):

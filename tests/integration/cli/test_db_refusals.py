@@ -29,6 +29,10 @@ def site(tmp_path):
         ("db dump hosted", b"managed service"),
         ("restore mysql --to newest --yes", b"TIERS names 'mysql'"),
         ("restore redis --to newest", b"Add --yes"),
+        ("restore --to newest", b"Name either TIERS or --app."),
+        ("restore redis --app shop --to newest", b"Name either TIERS or --app."),
+        ("restore --app shop --to newest --point r1", b"Name either --to or --point."),
+        ("restore --app shop --to newest --online", b"--app does not go with --only or --online."),
     ],
 )
 def test_refusals(site, words, message):

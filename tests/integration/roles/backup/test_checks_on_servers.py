@@ -30,7 +30,7 @@ def test_redis_keeps_its_keys_unless_those_of_the_point_fit(tmp_path):
         server.write("new", "small")
         server.client.config_set("maxmemory", server.client.info("memory")["used_memory"] + (3 << 20))
         assert point(host, "try", **asked)["problem"].startswith("NO_ROOM")
-        assert "NO_ROOM" in host.run("point", f"--request={json.dumps({'do': 'return', **asked})}").errors
+        assert point(host, "return", **asked)["unchanged"].startswith("NO_ROOM")
         assert server.read() == {"new": "small"}
         # Keys that the rollback removes make room.
         server.client.config_set("maxmemory", 0)
