@@ -144,7 +144,7 @@ def back_up(
                 state["notes"] = [*state["notes"], *silent_hosts(settings)]
                 # A set can have parts that are older than its snapshot.
                 state.update({key: manifest[key] for key in ("recovery_point", "applications") if key in manifest})
-            if state["kept"] and not problems and not parts:
+            if state["kept"] and not problems and not parts and not config.get("keeps_replaced"):
                 optional(system, "after_backup", config, settings.ca_file, manifest)
         except Exception as exc:  # whatever a client raises is a backup that was not made, and has to be told
             problems.append(said(exc))

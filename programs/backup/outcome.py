@@ -26,7 +26,8 @@ def sentences(reports: t.Mapping[str, Json], only: str, command: str = "") -> li
 
 
 def restored(tier: str, report: Json, only: str) -> str:
-    parts = only or ", ".join(report.get("parts", ()))
+    # Redis numbers its databases.
+    parts = only or ", ".join(f"database {name}" if name.isdigit() else name for name in report.get("parts", ()))
     source = f"snapshot {report['snapshot']} in {report['repository']}"
     return f"Restored {f'{parts} in {tier}' if parts else tier} to {iso(report['moment'])}, from {source}."
 

@@ -93,8 +93,13 @@ def return_to(settings: Settings, point: Point, aside: Point, resumes: bool, log
     return point_return.return_to(settings, point, aside, resumes, logins) if answer is None else answer
 
 
-def follow_up(settings: Settings, restored: t.Sequence[str]) -> Json:
-    """Backs up the restored stores, at one moment with those of the common schedule. The answer has `lines`."""
+def follow_up(settings: Settings, restored: t.Sequence[str], has_safety_copy: bool) -> Json:
+    """Backs up the restored stores, at one moment with those of the common schedule. The answer has `lines`.
+
+    Without a safety copy, the replaced data stay on their hosts until the backup after this one.
+    """
+    configs = {tier: {**config, "keeps_replaced": not has_safety_copy} for tier, config in settings.tiers.items()}
+    settings = dataclasses.replace(settings, tiers=configs)
     due = {*restored, *settings.together}
     tiers = [tier for tier in backed_up(settings) if tier in due and source_of(settings, tier) == tier]
     states = background.answer_of(lambda answer: answer(together.back_up_all(settings, tiers)), FOLLOW_UP)

@@ -21,7 +21,7 @@
     platform-backup restore TIER ... [--to TIME | --point NAME] [--only NAME] --into-place < logins.json
     platform-backup follow                       the progress of a check that waits for its restore
     platform-backup cancel                       end that check, and remove what it has put beside the live data
-    platform-backup after-restore TIER ...       back up the restored data
+    platform-backup after-restore TIER ... [--no-safety-copy]                 back up the restored data
 
 TIME is UTC, as 2026-12-17T14:30:00Z; what was written before that second is there. Ends with 1, and a word for the cause, where anything is wrong.
 The timers add --scheduled, with which a standby does nothing while an earlier backup host answers.
@@ -199,7 +199,7 @@ def main(arguments: t.Sequence[str]) -> int:
     elif given.command == "follow":
         print(json.dumps(Waiting(settings).follow()))
     elif given.command == "after-restore":
-        print(json.dumps(restore_commands.follow_up(settings, tiers)))
+        print(json.dumps(restore_commands.follow_up(settings, tiers, not given.no_safety_copy)))
     elif given.command == "prune":
         tidy(settings)
         for tier in tiers:

@@ -174,12 +174,12 @@ def period(seconds: float) -> str:
 def reasons(stores: Stores, point: Point, to: float | None) -> list[str]:
     """Returns why the point is earlier than the time that was asked for, and in what it is not exact."""
     logs, others = split(stores, point["data"])
-    lines = []
-    if to is not None and to - point["time"] >= 1:
+    lines, second = [], math.ceil(point["time"])
+    if to is not None and to - second >= 1:
         cause = f"the backups of {', '.join(logs)} do not reach further"
         if others:
             cause = f"{', '.join(others)} can return only to a snapshot, and this is the last one that fits"
-        lines.append(f"That is {period(to - point['time'])} before {iso(to)}, because {cause}.")
+        lines.append(f"That is {period(to - second)} before {iso(to)}, because {cause}.")
     if point["loose"]:
         spread = max(point["moments"].values()) - min(point["moments"].values())
         apart = f"{', '.join(point['loose'])} had no backup at one moment with the other stores"

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from ...module_utils._base import moments
@@ -35,7 +36,7 @@ def group_of(sharing: t.Mapping[str, Group], app: str) -> Group:
 
 def announcement(group: Group, point: Point) -> list[str]:
     apps = ", ".join(group["apps"])
-    return [f"This returns the data of {apps} to {iso(point['time'])}: {in_words(point['data'])}."]
+    return [f"This returns the data of {apps} to {iso(math.ceil(point['time']))}: {in_words(point['data'])}."]
 
 
 def by_time(group: Group, stores: Stores, to: float | None, now: float) -> Choice:

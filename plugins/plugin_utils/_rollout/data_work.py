@@ -153,7 +153,8 @@ class DataWork:
 
     def back_up_restored(self, stores: t.Sequence[str]) -> Flow[None]:
         """It follows the opening, so that it does not slow down the start of the applications."""
-        command = shlex.join(["platform-backup", "after-restore", *stores])
+        options = [] if self.stores.options.safety_copy else ["--no-safety-copy"]
+        command = shlex.join(["platform-backup", "after-restore", *stores, *options])
         answer = ProgramAnswer((yield Call(command=command, host=self.backup_host)))
         if answer.document:
             yield Call("say", {"lines": answer.document["lines"], "plain": True})

@@ -57,14 +57,6 @@ def test_a_restore_takes_all_stores_of_an_application_to_one_moment_and_its_undo
     assert state(notes) == new
 
 
-def test_a_failing_migration_leaves_the_site_and_its_worker_on_the_old_release(notes):
-    before = notes.version()
-    notes.commit(fails=True)
-    with notes.unnoticed("a failing migration"):
-        assert "division by zero" in notes.refused("deploy")
-    assert (notes.version(), notes.version("worker")) == (before, before)
-
-
 def test_a_rollback_brings_back_the_data_and_its_printed_command_the_newer_writes(notes):
     add_notes(notes)
     old, other = state(notes), notes.site.container_of("other")
@@ -94,6 +86,14 @@ def test_a_rollback_brings_back_the_data_and_its_printed_command_the_newer_write
     notes.type(re.search(r"corrente -e prod rollback .*", shown)[0] + " --yes")
     assert state(notes) == new
     notes.acknowledged = set(new["files"])
+
+
+def test_a_failing_migration_leaves_the_site_and_its_worker_on_the_old_release(notes):
+    before = notes.version()
+    notes.commit(fails=True)
+    with notes.unnoticed("a failing migration"):
+        assert "division by zero" in notes.refused("deploy")
+    assert (notes.version(), notes.version("worker")) == (before, before)
 
 
 def test_a_changed_name_is_refused_and_a_rename_keeps_all_data(notes):

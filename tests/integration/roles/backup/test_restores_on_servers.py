@@ -102,6 +102,12 @@ def test_a_graph_is_restored(tmp_path):
         write_all(host.server, "damage")
         host.restore("--no-safety-copy")
         assert host.server.read() == GOOD
+        # The replaced graph is the only copy of the last writes.
+        replaced = host.server.member.work / "replaced"
+        host.succeed("after-restore", "neo4j", "--no-safety-copy")
+        assert list(replaced.glob("*"))
+        host.back_up()
+        assert not list(replaced.glob("*"))
 
 
 @pytest.mark.parametrize("kind", [MongoDB, Redis, MinIO, pytest.param(Neo4j, marks=pytest.mark.rare)])
