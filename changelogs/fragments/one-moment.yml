@@ -12,3 +12,5 @@ bugfixes:
   - A restore prints one undo for all its stores, which returns to the exact end of the data.
   - A recovery point is one moment in all stores. They could be several seconds apart.
   - A restore of MongoDB to a time after a rename no longer adds collections such as ``tmpXXXXX.rename``.
+  - "``corrente rename`` also builds the applications that share a volume with the renamed one. They could get the image
+    of a release that had failed."

@@ -21,6 +21,8 @@ from .jobs import said
 # Seconds for which it waits for the order, and after which `follow` answers even without news.
 TIMEOUT, SILENCE = 1800, 30
 POLL = 0.05
+# Seconds for which `follow` collects lines, since each of its calls starts the program.
+GATHERING = 3
 PREPARING, READY, BEGUN, ENDED = "preparing", "ready", "begun", "ended"
 
 Say = t.Callable[[str], None]
@@ -100,7 +102,7 @@ class Waiting:
         while True:
             is_alive, state = self.is_alive(), self.state()
             is_working, lines = is_alive and state["phase"] == PREPARING, state["lines"][shown:]
-            if lines or not is_working:
+            if not is_working or (lines and time.monotonic() - began > GATHERING):
                 break
             if time.monotonic() - began > SILENCE:
                 return {"lines": [f"Still at it: {line}" for line in state["lines"][-1:]], "working": True}

@@ -32,14 +32,21 @@ def rename_command(project: Project, app: str, name: str) -> None:
         accepted = "at most 32 small letters, digits, - and _, beginning with a letter, that no application has"
         raise Failure(f"The new name is {name!r}.", f"Accepted are {accepted}.")
     presets.refuse_edit(inventory, app, ["data_name"])
-    entries = Entries(inventory)
+    entries, changed = Entries(inventory), [name]
     for other in inventory.applications():
         for volume in entries.names(other, "volumes"):
             if entries.written(other, "volumes", volume, "from") == app:
                 entries.set(other, ["volumes", volume, "from"], name)
+                changed.append(other)
     if stored_as == name:
         entries.unset(app, ["data_name"])
     else:
         entries.set(app, ["data_name"], stored_as)
     entries.rename(app, name)
-    changes.apply(project, entries, name, lambda: lock_images(Inventory(project), name, rebuild=False))
+
+    def build() -> None:
+        """The lock file may have the image of a release that has failed."""
+        for each in dict.fromkeys(changed):
+            lock_images(Inventory(project), each, rebuild=False)
+
+    changes.apply(project, entries, name, build)
