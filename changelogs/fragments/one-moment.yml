@@ -14,3 +14,4 @@ bugfixes:
   - A restore of MongoDB to a time after a rename no longer adds collections such as ``tmpXXXXX.rename``.
   - "``corrente rename`` also builds the applications that share a volume with the renamed one. They could get the image
     of a release that had failed."
+  - A restore of MongoDB's newest backup could end with ``OUT_OF_REACH`` right after the first full dump.

@@ -154,7 +154,7 @@ def bring_back(settings: Settings, tier: str, found: Found, moment: float | None
     until = min(moment, manifest["to"]) if moment is not None else manifest["to"]
     with timed(phases, "load"):
         config = {**settings.tiers[tier], "position": found.position}
-        end = moment if moment is not None and moment <= manifest["to"] else None
+        end = moment if moment is not None and max(moment, snapshot.begin) <= manifest["to"] else None
         revived = system.revive(scratch, config, home, manifest, end)
     numbers = ledger.until(ledger.numbers(settings.secret("ledger"), revived.ledger), until)
     report = {

@@ -104,7 +104,8 @@ def choose(snapshots: t.Iterable[Snapshot], moment: float | None, replays: bool,
     wrong = misdated(found, now)
     # A misdated snapshot can still be chosen by the very second that it shows.
     found = [one for one in found if one not in wrong or abs(one.end - moment) < 1]
-    fitting = [one for one in found if (one.begin <= moment <= one.end if replays else one.end <= moment)]
+    # A set that is only a dump begins after its end, since no replay can stop within that second.
+    fitting = [one for one in found if (min(one.begin, one.end) <= moment <= one.end if replays else one.end <= moment)]
     if not fitting:
         newest = sorted(found, key=lambda one: one.position)[-5:]
         spans = ", ".join(f"{iso(one.begin)} to {iso(one.end)}" for one in newest)

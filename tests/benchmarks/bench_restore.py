@@ -3,7 +3,7 @@
 
     python tests/benchmarks/bench_restore.py [--megabytes N] [--nodes N]
 
-With E2E_KEEP=1 both hosts stay.
+With E2E_KEEP=1 both hosts stay for the next run.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import argparse
 import concurrent.futures
 import contextlib
 import os
+import sys
 import time
 import typing as t
 from unittest import mock
@@ -36,6 +37,8 @@ class Shop(Installed):
         write_files(self.machine.home, {"answers.yml": {"init_sources": user_project.sources(*SERVICES)}})
 
     def set_up(self, megabytes: int, nodes: int) -> None:
+        if self.project.inventory().exists():
+            return
         self.machine.commit(self.directory)
         where = (f"--hosts=operator@{self.site.address}", f"--domain={user_project.DOMAIN}")
         self.corrente("init", *where, f"--services={','.join(SERVICES)}", f"--answers={self.machine.home}/answers.yml")
@@ -43,19 +46,23 @@ class Shop(Installed):
         self.machine.commit(self.directory)
         self.corrente("deploy")
         self.site.python("web", f"import items; items.fill({megabytes}, {nodes})")
-        assert self.site.visit("/", method="POST")[0] == 200
         self.corrente("backups", "--now")
         # A scheduled backup would share the processors with one of the two restores.
         self.site.on_host("systemctl stop 'platform-backup*.timer'")
 
     def restore(self) -> tuple[float, float]:
         """Returns the seconds of the maintenance page, and of the command."""
-        assert self.site.visit("/", method="POST")[0] == 200
+        # Its proxies need some checks after the host was frozen.
+        support.wait_for("a write", lambda: self.site.visit("/", method="POST")[0] == 200, 120, 1)
+        self.corrente("backups", "--now")
+        backed_up = self.site.visit("/")
+        assert self.site.visit("/", method="POST")[0] == backed_up[0] == 200
         with visitors.traffic(lambda _number: self.site.visit("/"), RATE) as traffic:
             began = time.monotonic()
             self.corrente("restore", *SERVICES, "--to=newest", "--yes")
             seconds = time.monotonic() - began
-        assert self.site.visit("/") == (200, "1 1")
+        assert self.site.visit("/") == backed_up
+        print(f"{self.container}: {len(traffic.failures)} requests failed in {seconds:.0f} s", file=sys.stderr)
         return len(traffic.failures) / RATE, seconds
 
 

@@ -260,6 +260,9 @@ def timing(step: steps.Asking, variables: Values) -> dict[str, t.Any]:
     # After a reload nothing has started that could crash later.
     if step.step == "first answer" or (step.step == "gate after" and step.reloads):
         return {"min_healthy_time": 0}
+    # Visitors wait for a member that was held. The run's last check reports one that crashes afterwards.
+    if step.step == "gate restarted" and step.once:
+        return {"min_healthy_time": 0, "successes": 3, "interval": min(float(variables["rollout_gate_interval"]), 0.25)}
     if step.step == "gate restarted":
         return {"min_healthy_time": RESTARTED_SECONDS}
     if step.step == "gate after" or step.lasting or isinstance(step, steps.LocalCanary) and not step.hook:

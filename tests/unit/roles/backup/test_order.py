@@ -56,6 +56,11 @@ def test_a_moment_never_leads_to_a_misdated_backup_unless_it_is_named(times, mom
     assert (choose() if expected else code(choose)) == (expected or "OUT_OF_REACH")
 
 
+def test_a_set_that_is_only_a_dump_is_chosen_by_its_end():
+    dump, later = order.Snapshot("dump", NOW, NOW - 9, NOW - 10), order.Snapshot("later", NOW, NOW - 9, NOW)
+    assert [order.choose([dump, later], NOW - age, True, NOW).id for age in (10, 9)] == ["dump", "later"]
+
+
 def test_a_log_that_ends_in_the_future_does_not_reach_the_present():
     found = [dataclasses.replace(one, begin=NOW - DAY) for one in made(-900, YEAR, -300)]
     assert code(lambda: order.choose(found, NOW - 100, True, NOW)) == "OUT_OF_REACH"
