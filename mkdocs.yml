@@ -24,6 +24,7 @@ nav:
       - tutorial.md
       - concepts.md
       - guides/whole-system.md
+      - guides/replace-the-example.md
       - guides/inventories.md
       - Install, and add staging: guides/install.md
       - guides/first-run-errors.md

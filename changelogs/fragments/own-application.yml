@@ -9,5 +9,9 @@ minor_changes:
   - neo4j - ``neo4j_apoc`` loads APOC Core. ``images/neo4j`` includes it, and ``corrente import compose`` sets it for
     ``NEO4J_PLUGINS``.
   - corrente - ``db dump`` and ``db import`` work for Neo4j Community, with the files of ``neo4j-admin database dump``.
+  - "``platform_presets: false`` turns the example off. In ``inventories/prod``, deleting ``application.yml`` does that.
+    The example's ``registry_sources`` have moved to that file."
+  - validate - ``SERVICE_UNUSED`` names a store that no application uses. Such a Neo4j needs no outbox.
+  - prometheus - the entry page draws the panels of an application's ``dashboard``.
 bugfixes:
   - corrente - ``db tunnel`` prints the address and the login of Neo4j as variables. Its drivers refused the URL.

@@ -30,7 +30,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.objects import Builder
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_views import Resolver
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.run import Validation
 
+USUAL = ("ALERTS_NO_CHANNEL", "BACKUP_NO_ESCROW", "MINIO_TOO_FEW_NODES", "PROTECTION_OFF", "SECRET_PLAIN")
 PRESETS = ("api", "frontend", "worker", "scheduler", "applier")
 DOMAIN = "data.example.org"
 NODES, CLUSTER_NETWORK = ["192.0.2.51", "192.0.2.52"], "192.0.2.48/28"
@@ -114,6 +116,13 @@ class System:
         """Those that are on, with their hosts."""
         found = Inventory(*self.on(self.groups["all"][0])).presets
         return {name: sorted(source.hosts or ()) for name, source in found.items()}
+
+    def findings(self, only_checks: bool = True) -> list[t.Any]:
+        """Those of validation without hosts, but for the ones that prod always has."""
+        variables = {**self.hostvars.raw_get("node1"), "hostvars": self.hostvars}
+        validation = Validation(variables, Templar(self.loader, variables), self.loader, only_checks)
+        validation.of_inventory(online=False)
+        return [finding for finding in validation.findings if finding.code not in USUAL]
 
     def evaluate(self, role: str, text: str, tier: str = "") -> t.Any:
         """On the first host of the tier."""

@@ -99,6 +99,8 @@ class Inventory:
         sources = own_sources()
         if not any(presets.is_preset(source) and self.groups.get(presets.group_of(source)) for source in sources):
             return {}
+        if self.stated_flag(self.groups["all"][0], "platform_presets") is False:
+            return {}
         entries, groups = self.own_applications(), []
         for entry in map(self.outer, entries.values()):
             groups += [self.resolved(entry.get("hosts"))] if isinstance(entry, t.Mapping) else []

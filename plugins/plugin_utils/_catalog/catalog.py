@@ -146,6 +146,15 @@ def described(catalog: t.Mapping[str, Entry]) -> Catalog:
     return {name: entry for name, entry in catalog.items() if entry["prefix"] == name}
 
 
+def unused_services(catalog: t.Mapping[str, Entry]) -> list[str]:
+    """Returns the stores that nothing uses, if the inventory has applications of its own."""
+    if not any(entry["backup"]["data_name"] and not entry["example"] for entry in catalog.values()):
+        return []
+    needed = {name for entry in catalog.values() for name in (*entry["validation"]["requires"], entry["part_of"])}
+    stores = [entry for entry in described(catalog).values() if entry["kind"] == "data" and entry["offers"]]
+    return [entry["name"] for entry in stores if not entry["clients"] and entry["name"] not in needed]
+
+
 def unplaced(sources: t.Iterable[Source]) -> Catalog:
     """An entry without hosts for each tier that an inventory could have."""
     return {source.name: {**entry_of(source, {}), "hosts": [], "clients": []} for source in sources}

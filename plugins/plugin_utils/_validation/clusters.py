@@ -14,9 +14,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, Flags, described
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import too_few_code, zone_loss_code
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import risks_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier, Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
+
+UNUSED = "SERVICE_UNUSED"
 
 
 def required_tiers(catalog: t.Mapping[str, Entry], known: t.Mapping[str, Entry]) -> dict[str, list[str]]:
@@ -80,6 +83,16 @@ def check_clusters(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:
             check_members(findings, name, tier, list(tier.hosts), hosts)
         if tier.rule is not None:
             tier.rule(findings, name, tier, list(tier.hosts), hosts)
+        if tier.is_unused and not all(UNUSED in risks_of(hosts.get(host, {})) for host in tier.hosts):
+            findings.add(
+                UNUSED,
+                f"No application has {name} in its uses.",
+                tier.hosts,
+                variable=f"group {tier.group}",
+                value=show(list(tier.hosts)),
+                fix=f"Delete the group {tier.group} from hosts.yml, and deploy. Its data stay on the hosts. "
+                f"If other clients use it, add {UNUSED} to platform_accept_risks.",
+            )
 
 
 def check_members(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:

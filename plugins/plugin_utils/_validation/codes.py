@@ -65,6 +65,7 @@ CODES: dict[str, Code] = {
     "RISK_UNKNOWN": Code(ERROR, False, "platform_accept_risks names something that is not an acceptable code."),
     "TIER_INVALID": Code(ERROR, False, "platform_extra_tiers names a role that does not exist, or whose descriptor is not valid."),
     "GROUP_MISSING": Code(ERROR, False, "A group that the platform needs does not exist or is empty."),
+    "SERVICE_UNUSED": Code(WARNING, True, "No application uses a store. It is not reported once it is accepted."),
     "GROUP_UNUSED": Code(WARNING, False, "A group has the name of a tier that runs only where a variable turns it on, and that is not set."),
     "ADDRESS_INVALID": Code(ERROR, False, "A host's address or the virtual address is not an IPv4 address, or a DNS name with one."),
     "ADDRESS_DUPLICATE": Code(ERROR, False, "Two hosts have the same address."),

@@ -58,7 +58,7 @@ def check_neo4j(findings: Findings, name: str, tier: Tier, members: t.Sequence[s
         return
     _check_direct_writers(findings, known, hosts)
     if next(iter(editions.values())) == "community":
-        _check_neo4j_community(findings, name, known, hosts)
+        _check_neo4j_community(findings, name, tier, known, hosts)
     else:
         _check_neo4j_enterprise(findings, name, known, hosts)
 
@@ -70,7 +70,8 @@ def _check_direct_writers(findings: Findings, members: t.Sequence[str], hosts: H
     problems, steps = [], []
     if independent:
         problems.append(f"{listing(members)} are independent Community members, so each write would reach only one of them")
-        steps.append("leave one host in the group neo4j, or use neo4j_edition: enterprise")
+        edit = f"leave one host in the group neo4j, such as {members[-1]}, and add NEO4J_SINGLE to platform_accept_risks"
+        steps.append(f"{edit}, or use neo4j_edition: enterprise")
     if outbox:
         problems.append("the graph is a copy of the example API's outbox, so no backup would have the application's data and a restore would delete it")
         steps.append("set neo4j_applier: false, after which the example API no longer uses the graph")
@@ -105,7 +106,7 @@ def _check_neo4j_memory(findings: Findings, host: str, values: Values) -> None:
         )
 
 
-def _check_neo4j_community(findings: Findings, name: str, members: t.Sequence[str], hosts: Hosts) -> None:
+def _check_neo4j_community(findings: Findings, name: str, tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:
     for host in members:
         settings = hosts[host].get("neo4j_settings")
         wrong = [str(key) for key in settings if str(key).startswith(NEO4J_CLUSTER_SETTINGS)] if isinstance(settings, t.Mapping) else []
@@ -123,7 +124,7 @@ def _check_neo4j_community(findings: Findings, name: str, members: t.Sequence[st
         _neo4j_single(findings, name, members[0], hosts[members[0]])
         return
     without = [host for host in members if hosts[host].get("neo4j_applier") is False]
-    if without:
+    if without and not tier.is_unused:
         findings.add(
             "NEO4J_NO_OUTBOX",
             f"{listing(without)} of {len(members)} Community members have no applier: nothing keeps the members equal.",
@@ -143,9 +144,10 @@ def _neo4j_single(findings: Findings, name: str, host: str, values: Values) -> N
     effect = "what reads the graph answers 503. Changes are still accepted" if outbox else "applications can neither read nor write the graph"
     accept = "accept the outage with platform_accept_risks: [NEO4J_SINGLE]. Until then each restart is refused."
     accepted = "NEO4J_SINGLE" in risks_of(values)
+    loss = " The same holds while that host is off. If its disk is lost, so are the writes since the last backup."
     findings.add(
         "NEO4J_SINGLE",
-        f"Neo4j runs on {host} alone: while it is restarted, some 15 seconds a time, {effect}.",
+        f"Neo4j runs on {host} alone: while it is restarted, some 15 seconds a time, {effect}." + loss * (not outbox),
         host,
         variable=f"group {name}",
         value=show([host]),

@@ -50,6 +50,7 @@ class Tier:
     memory_mib: int = 0
     processes: tuple[str, ...] = ()
     units: tuple[str, ...] = ()
+    is_unused: bool = False
 
 
 Tiers = t.Mapping[str, Tier]

@@ -11,7 +11,7 @@ from __future__ import annotations
 import importlib
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry, unused_services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Port, Rule, Tier
 
 
@@ -33,7 +33,7 @@ def ports_in(entry: Entry) -> tuple[Port, ...]:
     return tuple(Port(number, row["purpose"] or entry["title"], row["variable"] or None, number not in own) for number, row in rows.items())
 
 
-def tier_of(entry: Entry) -> Tier:
+def tier_of(entry: Entry, is_unused: bool = False) -> Tier:
     return Tier(
         minimum=entry["members"]["minimum"],
         noun=entry["members"]["noun"],
@@ -48,8 +48,10 @@ def tier_of(entry: Entry) -> Tier:
         kind=entry["kind"],
         processes=tuple(entry["validation"]["processes"]),
         units=tuple(entry["units"]),
+        is_unused=is_unused,
     )
 
 
 def tiers_of(catalog: t.Mapping[str, Entry]) -> dict[str, Tier]:
-    return {name: tier_of(entry) for name, entry in catalog.items()}
+    unused = unused_services(catalog)
+    return {name: tier_of(entry, name in unused) for name, entry in catalog.items()}

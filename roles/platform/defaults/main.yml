@@ -34,6 +34,7 @@ platform_state_hosts: >-
   {{ lookup('novacorrente.platform.hosts', 'lock hosts') if platform_derive_settings | bool else [] }}
 platform_inventory_source: ""
 platform_make_missing: false
+platform_presets: true
 # Empty until the role tls has made them.
 platform_ca_certificate: "{{ lookup('ansible.builtin.file', platform_pki_dir ~ '/ca.crt') if (platform_pki_dir ~ '/ca.crt') is file else '' }}"
 # Who is trusted, whichever of them issues: in the second phase of a CA's replacement they change places only.

@@ -209,6 +209,12 @@ argument_specs:
         description:
           - Whether C(site.yml) first adds the missing secrets to the vault, and builds and locks the images.
           - It never replaces a secret. It leaves the images alone if the inventory sets C(platform_images) itself.
+      platform_presets:
+        type: bool
+        default: true
+        description:
+          - Whether the groups C(api), C(frontend), C(worker) and C(scheduler) run the example application.
+          - Otherwise they are groups like any other, which your own applications can name in C(hosts).
       platform_inventory_source:
         type: str
         default: ""

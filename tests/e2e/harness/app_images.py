@@ -26,6 +26,7 @@ IMAGES: dict[str, dict[str, str]] = {
     "datasette:1": {},
     "notes:1": {},
     "items:1": {},
+    "own:1": {},
     "tasks:1": {},
     "mirror:1": {},
     **{f"{name}:{version}": {"VERSION": version} for name in ("visits", "spa", "django", "node-websockets", "jdbc", "php", "go-volume") for version in "12"},

@@ -1,5 +1,11 @@
 ---
-# Settings of the application. All variables: the README of the roles api, frontend, worker and scheduler.
+# The example application. To run your own, delete this file: docs/guides/replace-the-example.md.
+# All variables: the README of the roles api, frontend, worker and scheduler.
+example_application: true
+registry_sources:
+  api: {context: examples/pipeline/source, dockerfile: api/Dockerfile}
+  pipeline: {context: examples/pipeline/source, dockerfile: pipeline/Dockerfile}
+  frontend: {context: examples/pipeline/source/frontend}
 
 # Users beside admin, whose password is the secret api_admin_password. This asks for a password and prints its hash:
 #   PYTHONPATH=examples/pipeline/source/api python3 -m app.passwords

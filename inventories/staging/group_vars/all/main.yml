@@ -7,10 +7,8 @@ edge_virtual_router_id: 52
 
 # site.yml creates the secrets that the vault lacks, and builds and locks the images.
 platform_make_missing: true
-registry_sources:
-  api: {context: examples/pipeline/source, dockerfile: api/Dockerfile}
-  pipeline: {context: examples/pipeline/source, dockerfile: pipeline/Dockerfile}
-  frontend: {context: examples/pipeline/source/frontend}
+# Without application.yml, the example does not run.
+platform_presets: "{{ example_application | default(false) }}"
 
 # Name the user by -u, or in your SSH configuration. ansible_user would override the credential of an AWX job.
 ansible_become: true
@@ -20,7 +18,7 @@ ansible_host_key_checking: true
 platform_ssh_tunnel: true
 platform_operations_networks: []
 # These hosts keep an encrypted copy of the CA, so that any controller can run the playbooks.
-platform_state_hosts: "{{ groups['mongodb'] | sort }}"
+platform_state_hosts: "{{ (groups['mongodb'] | default(groups['all'], true) | sort)[:3] }}"
 
 tls_acme_directory: "{{ 'https://acme-v02.api.letsencrypt.org/directory' if tls_acme_terms_agreed | bool else '' }}"
 # Hardened hosts, and a web application firewall.

@@ -62,9 +62,9 @@ def browser():
 
 
 @contextlib.contextmanager
-def opened(browser, home, changes, history=2 * DAY):
+def opened(browser, home, changes, history=2 * DAY, apps=APPS):
     groups = dict.fromkeys(["prometheus", "edge", "backup", "redis", "postgresql"], ["node1"])
-    with Site(home, groups, platform_small_monitoring=True, platform_postgresql=True, platform_apps=APPS) as site:
+    with Site(home, groups, platform_small_monitoring=True, platform_postgresql=True, platform_apps=apps) as site:
         site.install("node1", "prometheus", "private", "files", "dashboards", replace={"(?s)rule_files.*": ""})
         now, lines = int(time.time()), []
         series = {**HEALTHY, **reported(site.path("node1", "var/lib/platform-reports"), now), **changes}
@@ -95,6 +95,20 @@ def test_charts_have_the_releases_of_their_time_and_tables_have_known_versions(b
         page.get_by_role("link", name="1 day").click()
         expect(page.locator("mark")).to_have_count(9)
         assert peaks(page, "Errors")[0] > 0
+
+
+def test_an_application_s_own_panels_are_drawn_and_their_text_stays_text(browser, tmp_path):
+    title = 'Queue <b>"a"</b> `}}'
+    panels = [{"title": title, "query": 'mail_queue{kind!="}}"}', "legend": "{kind} mail"}]
+    panels.append({"title": "Failed", "query": "mail_failed", "empty": "No mail has failed."})
+    apps = {**APPS, "mail": {"image": "mail:1", "hosts": "edge", "dashboard": {"title": "Mail", "panels": panels}}}
+    queues = {'mail_queue{kind="new"}': 7, 'mail_queue{kind="old"}': 3}
+    with opened(browser, tmp_path, queues, history=3600, apps=apps) as page:
+        mail = page.locator("article", has=page.get_by_role("heading", name="mail"))
+        expect(mail.locator("figcaption")).to_have_text([title, "Failed"])
+        assert peaks(page, "Queue") == [7, 3]
+        expect(mail).to_contain_text("old mail")
+        expect(mail).to_contain_text("No mail has failed.")
 
 
 @pytest.mark.parametrize(

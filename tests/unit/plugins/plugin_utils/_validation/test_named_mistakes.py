@@ -3,7 +3,7 @@
 
 import pytest
 from ansible import context
-from ansible.template import Templar, trust_as_template
+from ansible.template import trust_as_template
 from owner_system import System, copy_with_answers, deployable
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import pasted
@@ -13,19 +13,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import check_placeholders
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.preflight import with_preflight
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.root_login import stated_login
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.run import Validation
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.vip_advice import WAYS
 
-USUAL = ("ALERTS_NO_CHANNEL", "BACKUP_NO_ESCROW", "MINIO_TOO_FEW_NODES", "PROTECTION_OFF", "SECRET_PLAIN")
 VIP, DOMAIN = "platform_vip: 192.0.2.14", "platform_domain: data.example.org"
 
 
 def validated(path, only_checks=True):
-    system = System(path)
-    variables = {**system.hostvars.raw_get("node1"), "hostvars": system.hostvars}
-    validation = Validation(variables, Templar(system.loader, variables), system.loader, only_checks)
-    validation.of_inventory(online=False)
-    return [finding for finding in validation.findings if finding.code not in USUAL]
+    return System(path).findings(only_checks)
 
 
 def with_edit(folder, old, new):

@@ -3,6 +3,8 @@
 const RANGES = { "#15m": 900, "#1h": 3600, "#1d": 86400, "#7d": 604800 };
 const POINTS = 180, HEIGHT = 140;
 const BLUE = "#3b82f6", RED = "#e5484d", AMBER = "#d99100", GREEN = "#2f9e5b", GRID = "#8883";
+// A panel shows as many series as there are colours.
+const COLOURS = [BLUE, AMBER, GREEN, RED, "#8e4ec6", "#12a594", "#d6409f", "#8b8d98"];
 
 function chartsOf(proxy, seconds) {
   const own = `proxy=${JSON.stringify(proxy)}`;
@@ -20,12 +22,30 @@ function chartsOf(proxy, seconds) {
   };
 }
 
-async function valuesOf(query, times) {
+async function seriesOf(query, times) {
   const asked = new URLSearchParams({ query, start: times[0], end: times.at(-1), step: times[1] - times[0] });
   const answer = await fetch(`${location.origin}/api/v1/query_range?${asked}`);
   if (!answer.ok) throw new Error(`Prometheus answers ${answer.status}`);
-  const found = new Map((await answer.json()).data.result[0]?.values);
-  return times.map(time => found.has(time) ? Number(found.get(time)) : null);
+  return (await answer.json()).data.result.map(({ metric, values }) => {
+    const found = new Map(values.filter(([_time, value]) => isFinite(value)));
+    return { metric, values: times.map(time => found.has(time) ? Number(found.get(time)) : null) };
+  });
+}
+
+function trafficLines(lines, times) {
+  return Promise.all(lines.map(async ({ query, ...line }) => {
+    const [first] = await seriesOf(query, times);
+    return { ...line, values: first?.values ?? times.map(() => null) };
+  }));
+}
+
+// The panel is one of the application's `dashboard`, in Grafana's form.
+async function panelLines(panel, times) {
+  const [{ expr, legendFormat }] = panel.targets;
+  return (await seriesOf(expr, times)).slice(0, COLOURS.length).map(({ metric, values }, index) => {
+    const label = legendFormat.replace(/[{]{2}(\w+)[}]{2}/g, (_all, name) => metric[name] ?? "");
+    return { label: label || "value", stroke: COLOURS[index], values };
+  });
 }
 
 function markReleases(plot, releases) {
@@ -44,14 +64,15 @@ function timeText(time, withDay) {
   return new Date(time * 1000).toISOString().slice(withDay ? 5 : 11, 16).replace("T", " ");
 }
 
-async function draw(figure, lines, times, releases) {
-  const values = await Promise.all(lines.map(line => valuesOf(line.query, times)));
+function draw(figure, lines, times, releases) {
+  const values = lines.map(line => line.values);
   const short = value => value === null ? "-" : String(Number(value.toPrecision(3)));
   const highest = values.map(each => short(Math.max(0, ...each)));
   const axis = { stroke: getComputedStyle(figure).color, grid: { stroke: GRID, width: 1 }, ticks: { show: false } };
   const isLong = times.at(-1) - times[0] > RANGES["#1d"];
-  const series = lines.map((line, index) => ({
-    ...line,
+  const series = lines.map(({ label, stroke }, index) => ({
+    label,
+    stroke,
     width: 2,
     value: (_plot, value, _series, point) => point === null ? `peak ${highest[index]}` : short(value),
   }));
@@ -60,7 +81,7 @@ async function draw(figure, lines, times, releases) {
     height: HEIGHT,
     tzDate: time => uPlot.tzDate(new Date(time * 1000), "Etc/UTC"),
     cursor: { y: false, drag: { x: false } },
-    scales: { y: { range: (_plot, _lowest, top) => [0, top * 1.1 || 1] } },
+    scales: { y: { range: (_plot, lowest, top) => [Math.min(0, lowest), top * 1.1 || 1] } },
     axes: [
       { ...axis, size: 24, space: 80, values: (_plot, ticks) => ticks.map(tick => timeText(tick, isLong)) },
       { ...axis, size: 44 },
@@ -80,10 +101,18 @@ function drawAll(section) {
   for (const link of section.querySelectorAll("nav a")) link.ariaCurrent = link.hash === range;
   for (const article of section.querySelectorAll("article")) {
     for (const release of article.querySelectorAll("li")) release.hidden = release.dataset.ended < start;
-    for (const [title, lines] of Object.entries(chartsOf(article.dataset.proxy, seconds))) {
+    const traffic = Object.entries(article.dataset.proxy ? chartsOf(article.dataset.proxy, seconds) : {});
+    const panels = JSON.parse(decodeURIComponent(article.dataset.panels));
+    const charts = [
+      ...traffic.map(([title, lines]) => [title, trafficLines(lines, times)]),
+      ...panels.map(panel => [panel.title, panelLines(panel, times), panel.description]),
+    ];
+    const releases = article.querySelectorAll("li:not([hidden])");
+    for (const [title, asked, empty] of charts) {
       const figure = article.querySelector(".charts").appendChild(document.createElement("figure"));
       figure.appendChild(document.createElement("figcaption")).textContent = title;
-      draw(figure, lines, times, article.querySelectorAll("li:not([hidden])"))
+      asked
+        .then(lines => lines.length ? draw(figure, lines, times, releases) : figure.append(empty || "No data."))
         .catch(error => figure.append(`Cannot be shown: ${error.message}.`));
     }
   }

@@ -1,0 +1,10 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Each version adds an index to both databases."""
+
+import pathlib
+
+from stores import database, graph
+
+version = pathlib.Path("version.txt").read_text()
+database.notes.create_index(version)
+graph.execute_query(f"CREATE INDEX {version} IF NOT EXISTS FOR (n:Note) ON (n.{version})")
