@@ -251,6 +251,12 @@ owner-rare:
   lane: alone
   minutes: 33
   rare: true
+own-application:
+  run: pytest tests/e2e/three_hosts/test_own_tracker.py tests/e2e/three_hosts/test_own_forecast.py
+  lane: alone
+  minutes: 35
+  rare: true
+  paths: [docs/guides/replace-the-example.md, tests/e2e/apps/images/own]
 shipped:
   run: pytest tests/e2e/shipped
   lane: alone
