@@ -22,21 +22,10 @@ def without(entry: t.Mapping[str, t.Any], namespaces: t.Container[str]) -> t.Map
     return {**entry, "o": {**entry["o"], "applyOps": kept}}
 
 
-def by_name(entry: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
-    """Has a rename drop its target by name.
-
-    The oplog has the target's UUID. A restored collection has another, so MongoDB would keep it as tmpXXXXX.rename.
-    """
-    if entry["op"] == "c" and "renameCollection" in entry["o"] and entry["o"].get("dropTarget"):
-        return {**entry, "o": {**entry["o"], "dropTarget": True}}
-    return entry
-
-
-def rewrite(path: pathlib.Path, namespaces: t.Container[str]) -> None:
-    """Leaves out the documents of these collections, and adapts the renames."""
+def leave_out(path: pathlib.Path, namespaces: t.Container[str]) -> None:
     shorter = path.with_suffix(".new")
     with path.open("rb") as source, shorter.open("wb") as target:
         for entry in bson.decode_file_iter(source, RAW):
             if kept := without(entry, namespaces):
-                target.write(bson.encode(by_name(kept)))
+                target.write(bson.encode(kept))
     shorter.replace(path)

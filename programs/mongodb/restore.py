@@ -6,6 +6,7 @@ from __future__ import annotations
 import contextlib
 import json
 import pathlib
+import re
 import shutil
 import typing as t
 
@@ -85,9 +86,15 @@ def skip_documents(home: pathlib.Path, base: Json, changes: counts.Changes, dama
     skipped = (staged - changes.renamed) | set(damaged)
     for name in skipped & files.keys():
         write(folder / f"{files[name]}.bson", "")
-    if skipped or changes.renamed:
-        mongodb_replay.rewrite(home / "replay.bson", skipped)
+    if skipped:
+        mongodb_replay.leave_out(home / "replay.bson", skipped)
     return skipped
+
+
+def drop_displaced(server: copying.Client, dumped: t.Container[str]) -> None:
+    """Removes the collections that a rename has replaced. The oplog has other UUIDs, so a replay only moves them."""
+    displaced = [part for part in copying.parts_of(server) if re.fullmatch(r"tmp\w{5}\.rename", part.name)]
+    copying.drop(server, [part for part in displaced if part.namespace not in dumped])
 
 
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
@@ -123,6 +130,7 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     emptied = set(map(counts.visible, unreadable))
     copying.drop(server, [part for part in copying.parts_of(server) if part.namespace in emptied])
     copying.drop_staged(server)
+    drop_displaced(server, bounds)
     moved = [why for name, why in unreadable.items() if name in changes.renamed]
     entries = [entry["entry"] for entry in server[ledger.DATABASE][ledger.COLLECTION].find()]
     return Revived(uri, moved, entries, scratch.password, damaged=damaged, repaired=tuple(unused))

@@ -133,12 +133,13 @@ def test_a_collection_that_was_replaced_leaves_no_stray_one_in_a_later_restore(h
     moment = host.back_up()
     if by == "a restore":
         host.restore(f"--to={moment}")
+        # The last release has no such command.
+        host.run("after-restore", "mongodb")
     else:
         host.server.write("incoming", "old")
         shop.incoming.rename("orders", dropTarget=True)
     host.server.write("orders", "new")
-    moment = host.back_up()
-    host.restore(f"--to={moment}")
+    host.restore(f"--to={next_second()}")
     assert (shop.list_collection_names(), host.server.read()) == (["orders"], {"orders": "new"})
 
 
