@@ -24,7 +24,7 @@ import pymongo
 import redis
 import urllib3
 
-RATE = 25
+RATE = 23
 
 
 def writers(given):
