@@ -157,12 +157,15 @@ def test_backups_and_points_of_the_last_release_are_restored(tmp_path):
     with site_in(tmp_path) as site:
         sequence, kept = Sequence(site), []
         site.commit = RELEASE
-        site.back_up()
         for work in (site.back_up, site.make_point):
             time.sleep(2)
             site.stop()
             # Its backup of S3 has what was there two seconds before.
             time.sleep(4)
+            # MongoDB's log can be replayed only after its first dump.
+            if not kept:
+                site.back_up()
+                time.sleep(2)
             point, items = work(), sequence.live()
             kept.append(Moment(math.ceil(time.time()), items, items, point))
             time.sleep(2)
