@@ -197,7 +197,13 @@ def upload_slot() -> t.Iterator[None]:
             UPLOADS.release()
 
 
-def store(settings: Settings, tier: str, manifest: Json, state: Json, tags: Json | None = None) -> list[str]:
+def store(
+    settings: Settings,
+    tier: str,
+    manifest: Json,
+    state: Json,
+    tags: t.Mapping[str, str] | None = None,
+) -> list[str]:
     """Give the set to every repository, and count in `state` those that took it. Returns what went wrong.
 
     Another backup host that is off is no failure.

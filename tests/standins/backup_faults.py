@@ -3,17 +3,18 @@
 
 import contextlib
 import math
+import typing as t
 
 from backup_program import part
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 
 
-def the_undo_ends_at_a_whole_second():
+def the_undo_ends_at_a_whole_second() -> None:
     replacement = part("backup.replacement")
     real = replacement.set_aside
 
-    def set_aside(settings, data):
+    def set_aside(settings: t.Any, data: t.Any) -> t.Any:
         point = real(settings, data)
         if "mongodb" in data:
             # The second in which the application has written last.
@@ -26,13 +27,13 @@ def the_undo_ends_at_a_whole_second():
     replacement.set_aside = set_aside
 
 
-def each_store_has_an_undo_of_its_own():
-    def undo(reports, _only, _command):
+def each_store_has_an_undo_of_its_own() -> None:
+    def undo(reports: t.Any, _only: str, _command: str) -> str:
         times = {tier: iso(math.ceil(report["undo_to"])) for tier, report in reports.items()}
         return "\n".join(f"To undo it: corrente restore {tier} --to {time}, or" for tier, time in times.items())
 
     part("backup.outcome").undo = undo
 
 
-def each_store_has_a_moment_of_its_own():
+def each_store_has_a_moment_of_its_own() -> None:
     part("backup_base.meeting").Cut.taken = lambda _cut: contextlib.nullcontext()
