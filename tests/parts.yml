@@ -21,7 +21,7 @@ commands:
 data:
   run: pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_data.py
   lane: one-host
-  minutes: 11
+  minutes: 13
   paths: ["plugins/*/_rollout", "plugins/*/_backup", playbooks, roles/rollout, roles/backup, programs/backup,
           programs/volumes, cli/corrente/commands/recover.py, docs/guides/roll-back-with-data.md]
 applications:
@@ -41,9 +41,9 @@ imported:
 incidents:
   run: >-
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
-    tests/e2e/one_host/test_singleton.py tests/e2e/one_host/test_boot.py
+    tests/e2e/one_host/test_boot.py
   lane: one-host
-  minutes: 12
+  minutes: 9
   paths: [docs/runbooks, docs/guides/run-a-database.md, playbooks, roles/app, roles/backup, programs/copies,
           programs/ops, "plugins/*/_copies", examples/mariadb]
 team:
@@ -52,9 +52,9 @@ team:
   minutes: 4
   paths: [roles/awx, "plugins/*/_awx", "plugins/*/_state", roles/init, docs/awx.md]
 unattended:
-  run: pytest tests/e2e/one_host/test_unattended.py
+  run: pytest -m "not rare" tests/e2e/one_host/test_unattended.py
   lane: one-host
-  minutes: 8
+  minutes: 5
   paths: [roles/tls, roles/healing, roles/prometheus, "plugins/*/_pki", "plugins/*/_host", programs/watch]
 off-site-backups:
   run: pytest tests/e2e/one_host/test_off_site_backups.py
@@ -62,6 +62,13 @@ off-site-backups:
   minutes: 7
   paths: [roles/backup, programs/backup, cli/corrente/commands/secrets.py, cli/corrente/commands/recover.py,
           docs/guides/off-site-backups.md, docs/runbooks/site-lost.md]
+six-stores:
+  # The other lane has the addresses and ports of the first two workers.
+  run: PYTEST_XDIST_WORKER=gw2 tools/check-servers tests/integration/roles/backup/test_stores_together.py
+  lane: one-host
+  minutes: 9
+  paths: [programs/backup, programs/backup_base, programs/minio, programs/mongodb, programs/neo4j, programs/postgresql,
+          programs/redis, programs/volumes]
 
 lint:
   run: make lint
@@ -100,9 +107,9 @@ servers-monitoring:
   minutes: 6
   paths: ["roles/prometheus*", roles/healing, "roles/log*", roles/tracestore, programs/watch, tests/standins]
 servers-backup:
-  run: tools/check-servers -n 2 tests/integration/roles/backup
+  run: tools/check-servers -n 2 --ignore-glob='*/test_stores_together.py' tests/integration/roles/backup
   lane: beside
-  minutes: 16
+  minutes: 7
   paths: [roles/backup, programs/backup, programs/backup_base, programs/volumes, tests/standins]
 servers-postgresql:
   run: tools/check-servers -n 2 tests/integration/roles/postgresql
@@ -184,9 +191,14 @@ integration-rare:
   minutes: 10
   rare: true
 servers-rare:
-  run: tools/check-servers -n 2 -m "rare and servers" tests/integration
+  run: tools/check-servers -n 2 -m "rare and servers" --ignore-glob='*/test_stores_together.py' tests/integration
   lane: one-host
   minutes: 22
+  rare: true
+six-stores-rare:
+  run: tools/check-servers -m rare tests/integration/roles/backup/test_stores_together.py
+  lane: alone
+  minutes: 130
   rare: true
 scenarios:
   run: make molecule S="default host docker tls minio neo4j backup frontend api"
@@ -205,6 +217,18 @@ disk:
   lane: one-host
   minutes: 7
   rare: true
+singleton:
+  run: pytest tests/e2e/one_host/test_singleton.py
+  lane: one-host
+  minutes: 6
+  rare: true
+  paths: ["plugins/*/*/singleton*.py"]
+watched-release:
+  run: pytest -m rare tests/e2e/one_host/test_unattended.py
+  lane: one-host
+  minutes: 6
+  rare: true
+  paths: ["plugins/*/_host/release_watch.py", programs/watch/new_releases.py]
 security:
   run: pytest tests/e2e/one_host/test_security.py
   lane: one-host

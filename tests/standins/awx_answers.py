@@ -29,6 +29,9 @@ ANSWERS: Values = {
     "preview_hours": 1,
     "preview_name": "007",
     "repair_lock": "20260101T000000-abcd",
+    # A restore takes these only in place of its tiers and its time.
+    "restore_app": "",
+    "restore_point": "",
     "restore_hours": 1,
     "restore_only": "web.orders",
     "restore_to": "2026-12-17T14:30:00Z",

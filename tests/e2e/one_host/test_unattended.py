@@ -101,6 +101,7 @@ def test_a_test_alert_reaches_the_channel(notes):
     support.wait_for("the alert", lambda: "TestAlert" in received(), 120, 2)
 
 
+@pytest.mark.rare
 def test_a_release_that_crashes_after_its_run_is_reported_and_rolled_back(notes):
     def summaries():
         pages = map(json.loads, notes.site.on_host("cat /run/e2e-pages").splitlines())

@@ -136,7 +136,7 @@ CASES = {
         "job: It has the code of web, but cannot reach db",
     ),
     "a worker": (["a: {image: x, command: celery worker}"], {"a.strategy": None, "a.singleton": None}, "!scheduler"),
-    "one with a scheduler": (["a: {image: x, command: celery worker -B}"], {"a.singleton": True}, "scheduler"),
+    "one with a scheduler": (["a: {image: x, command: celery worker -B}"], {"a.singleton": True}, "!scheduler"),
     "a scheduler with a port": (
         ["a: {image: x, command: celery beat, ports: ['80:80']}"],
         {"a.strategy": "stop_first", "a.singleton": None},

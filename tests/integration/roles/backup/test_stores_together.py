@@ -20,7 +20,8 @@ pytestmark = [
     pytest.mark.servers,
     pytest.mark.skipif(not postgresql_servers.IMAGE or os.geteuid(), reason="needs POSTGRESQL_TEST_IMAGE and root"),
 ]
-KEPT = (1, 2)
+# Between them they have each kind of step.
+KEPT = (2, 4)
 RELEASE = "6e1bd402"
 
 
