@@ -42,10 +42,10 @@ __awx_questions:
   gate_wait: {title: Wait, help: "With false, the gate checks once.", choices: *boolean, default: "true"}
   gate_healthy_deadline: {title: Timeout, help: Seconds to wait for a healthy cluster., default: 300, min: 1, max: 86400}
   backup_tier: {title: Tiers, help: "Tiers to back up, separated by commas. Blank for all."}
-  restore_tier: {title: Tiers, help: "Tiers to restore, separated by commas. Blank if you name an application."}
+  restore_tier: {title: Tiers, help: "Tiers to restore, separated by commas.", required: true}
   restore_app: {title: Application, help: All its stores return to one moment. Blank if you name tiers.}
   restore_point: {title: Undo, help: "The name that a restore has printed, in place of a time."}
-  restore_to: {title: Point in time, help: "A time in UTC such as 2026-12-17T14:30:00Z, or newest."}
+  restore_to: {title: Point in time, help: "A time in UTC such as 2026-12-17T14:30:00Z, or newest.", required: true}
   restore_only: {title: Only, help: "Collections (database.collection), one bucket, or a pattern of keys. Blank for everything."}
   restore_safety_copy: {title: Safety copy, help: Whether the data are backed up before they are replaced., choices: *boolean, default: "true"}
   restore_hours: {title: Hours, help: How long the restored servers stay., default: 8, min: 1, max: 720}
@@ -191,6 +191,9 @@ __awx_templates:
     label: daily
     description: Replace the platform's data by those of a backup.
     survey: [restore_app, restore_tier, restore_to, restore_point, restore_only, restore_safety_copy, restore_confirm]
+    changes:
+      restore_tier: {required: false, help: "Tiers to restore, separated by commas. Blank if you name an application."}
+      restore_to: {required: false}
   rollback_with_data:
     label: data
     description: Return an application to its release and data from before the last migration.

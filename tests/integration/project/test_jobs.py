@@ -16,6 +16,7 @@ pytestmark = pytest.mark.servers
 
 IMAGE = "127.0.0.1:1/image@sha256:" + "a" * 64
 ANSWERS = {"plan_tier": {"tier": "redis"}, "restore_beside": {"restore_tier": "redis"}}
+ANSWERS["restore"] = {"restore_tier": "redis", "restore_to": "newest"}
 # They ask no host before they refuse, or have none in this project.
 WITHOUT_HOST = {
     "alert_test": "No alert channel is set",
