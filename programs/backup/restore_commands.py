@@ -98,8 +98,8 @@ def follow_up(settings: Settings, restored: t.Sequence[str], has_safety_copy: bo
 
     Without a safety copy, the replaced data stay on their hosts until the backup after this one.
     """
-    configs = {tier: {**config, "keeps_replaced": not has_safety_copy} for tier, config in settings.tiers.items()}
-    settings = dataclasses.replace(settings, tiers=configs)
+    configs = {tier: {**settings.tiers[tier], "keeps_replaced": not has_safety_copy} for tier in restored}
+    settings = dataclasses.replace(settings, tiers={**settings.tiers, **configs})
     due = {*restored, *settings.together}
     tiers = [tier for tier in backed_up(settings) if tier in due and source_of(settings, tier) == tier]
     states = background.answer_of(lambda answer: answer(together.back_up_all(settings, tiers)), FOLLOW_UP)
