@@ -43,7 +43,7 @@
   # A restore goes on when its controller dies.
   vars: {options_whole: true, lock_heartbeat: 0}
 
-# plugins/plugin_utils/_rollout/restore.py has the sequence.
+# plugins/plugin_utils/_rollout/sequences/restore.py has the sequence.
 - name: Restore
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

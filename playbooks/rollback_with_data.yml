@@ -20,7 +20,7 @@
   # A restore goes on when its controller dies.
   vars: {options_whole: true, options_no_tier: name the application by rollback_app, lock_heartbeat: 0}
 
-# plugins/plugin_utils/_rollout/data_rollback.py has the sequence.
+# plugins/plugin_utils/_rollout/sequences/data_rollback.py has the sequence.
 - name: Return to the recovery point
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

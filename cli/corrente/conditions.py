@@ -37,7 +37,7 @@ def ask(project: Project, layout: Layout) -> Answers:
 
 def is_alive(holder: dict[str, t.Any]) -> bool:
     installation.load_ansible()
-    from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.holder import is_gone
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock.holder import is_gone
 
     return not is_gone(holder)
 

@@ -24,10 +24,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import beside, drills, previews, visits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.inventory import Original
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.recipe import as_version_3
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, api_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record, release_tests
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import release_tests
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
 
 IMAGE = v.matching(r"(\w\S*)?", "an image, such as registry.example.org/team/shop:1.4.2")
 # The released programs have no code for it.

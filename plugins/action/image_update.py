@@ -19,11 +19,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.playbo
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan import programs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import notifications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import updating
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import updating
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates import change, offers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.search import Search, search
 

@@ -14,8 +14,8 @@ import time
 from ansible.errors import AnsibleActionFail, AnsibleConnectionFailure
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.programs import COLLECTION, PROBE, PROBE_HERE, sources_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.probing import config_of, plan_of, waiting_in
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result, RolloutAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.probing import config_of, plan_of, waiting_in
 
 
 class ActionModule(RolloutAction):

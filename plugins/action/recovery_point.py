@@ -8,11 +8,11 @@ from __future__ import annotations
 import json
 import pathlib
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.data_action import DataAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_rollback import DataRollback
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.with_data import Refusal
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_rollback import DataRollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.with_data import Refusal
 
 
 class ActionModule(DataAction):

@@ -5,10 +5,10 @@
 
 from __future__ import annotations
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.data_action import DataAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.restore import Restore, refusal
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.restore import Restore, refusal
 
 
 class ActionModule(DataAction):

@@ -16,7 +16,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import delegates, hosts_off
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder, majority
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder, majority
 
 NOT_HELD = 73  # an exit code that neither ssh nor sudo has
 

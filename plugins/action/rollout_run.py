@@ -15,18 +15,15 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import one_go, playbook, records
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
-    aftermath,
-    outcome,
-    record,
-    roll_call,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import one_go, playbook, playbook_display, records
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result, RolloutAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.requests import Calls
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.flows import Flow
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import UNCLEAR, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import roll_call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import aftermath, record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import UNCLEAR, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import outcome
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
 
 
@@ -103,7 +100,7 @@ class ActionModule(RolloutAction):
             run.record.apply("", {**known, "locked": time.time()})
         return run.record.rollout
 
-    def conduct(self, kept: record.Record, phase: t.Callable[[Engine], Flow[None]]) -> Result:
+    def conduct(self, kept: record.Record, phase: t.Callable[[Engine], Calls[None]]) -> Result:
         """Returns the variable `rollout`. The phase has ended unless it has handed turns to Ansible."""
         with self.phase(kept) as driver:
             driver.run(phase(driver.engine))
@@ -144,7 +141,7 @@ class ActionModule(RolloutAction):
         with self.phase(record.read()) as driver:
             driver.drive(driver.engine.close())
             ending = records.ending_of(driver)
-            playbook.show_report(driver)
+            playbook_display.show_report(driver)
             if not self._task.check_mode:
                 records.publish(driver, ending)
         return dict(ending)
@@ -169,7 +166,7 @@ class ActionModule(RolloutAction):
         if self.inputs.deployed.held:
             return {}
         with playbook.driver_in(self, record.read()) as driver:
-            playbook.display_of(driver.site).live(self.variables.get("platform_domain", ""))
+            playbook_display.display_of(driver.site).live(self.variables.get("platform_domain", ""))
         return {}
 
     def do_watched(self) -> Result:

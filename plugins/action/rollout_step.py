@@ -8,18 +8,13 @@ import time
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import failed_commands, module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import playbook
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
-    flows,
-    hooks,
-    outcome,
-    record,
-    results,
-    steps,
-    tasks,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import Result, RolloutAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result, RolloutAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import requests
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.staging import staging_call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.staging import staging_call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import hooks, results, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, outcome
 
 
 class ActionModule(RolloutAction):
@@ -32,13 +27,13 @@ class ActionModule(RolloutAction):
 
     def do_call(self) -> Result:
         """A step that has no task file."""
-        task = self.inputs.task
+        at = self.inputs.at
         with playbook.driver_in(self, self.inputs.run.record) as driver:
-            return self.finish(driver.drive(flows.on_host(self.host, hooks.perform(task, self.inputs))))
+            return self.finish(driver.drive(requests.on_host(self.host, hooks.perform(at, self.inputs))))
 
     def do_finish(self) -> Result:
         """After a hook. The play ignores an unreachable host, so only registered results tell of one."""
-        step = self.inputs.task.step
+        step = self.inputs.at.step
         if not step.unchecked and self.is_unreachable(step):
             return dict(module_cache.LOST)
         found = {}
@@ -59,25 +54,25 @@ class ActionModule(RolloutAction):
 
     def finish(self, result: Values) -> Result:
         """A failure reaches the engine by the rescue, as that of a hook does."""
-        task = self.inputs.task
+        at = self.inputs.at
         for line in [*result.get("said", ()), *result.get("notes", ())]:
             self._display.display(line)
-        if events := results.events(task, result, record.read(), time.time()):
+        if events := results.events(at, result, record.read(), time.time()):
             record.add(self.host, **events)
         if "position" in self.inputs.raw["rollout_do"]:
-            tasks.set_results(self.host, [*self.inputs.results, *([] if result.get("failed") else [result])])
+            by_ansible.set_results(self.host, [*self.inputs.results, *([] if result.get("failed") else [result])])
         return dict(result)
 
     def do_failed(self) -> Result:
         """In the rescue of a turn."""
-        earlier = tasks.results_of(self.host)
+        earlier = by_ansible.results_of(self.host)
         failure = outcome.Failure(plain(failed_commands.in_rescue(self.inputs.raw)))
-        task = next(tasks.remaining(self.inputs.turn, self.host, earlier), None)
-        if task is None:
+        at = next(by_ansible.remaining(self.inputs.turn, self.host, earlier), None)
+        if at is None:
             return {"failed": True, "msg": failure.cause}
         lost = any(answer.get("lost") for answer in failure.answers)
-        if task.step.hook or isinstance(task.step, steps.Work):
-            lost = lost or self.is_unreachable(task.step)
+        if at.step.hook or isinstance(at.step, steps.Work):
+            lost = lost or self.is_unreachable(at.step)
         result = {**failure.answers[0], "results": failure.answers, "failed": True, "lost": lost}
-        tasks.set_results(self.host, [*earlier, result])
+        by_ansible.set_results(self.host, [*earlier, result])
         return {}

@@ -32,7 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.proces
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import failed_commands, run_result, short_output
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.advice import for_this_user
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.status_line import STATUS
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
 
 SILENT = (
     "v2_playbook_on_play_start",

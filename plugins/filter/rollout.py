@@ -11,9 +11,9 @@ from ansible.errors import AnsibleFilterError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import collected
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.rollback import rollback_set
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.members import collected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.rollback import rollback_set
 
 
 def rollout_members(tiers: t.Any, groups: t.Any, hostvars: t.Any, acts_on: t.Any = None) -> dict[str, t.Any]:

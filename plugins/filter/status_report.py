@@ -111,7 +111,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.people import kept_access
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import channels
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.members import clusters_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.members import clusters_of
 
 Values = t.Mapping[str, t.Any]
 

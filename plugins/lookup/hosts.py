@@ -82,10 +82,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts, single_tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import one_go
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.preload import preload, preload_cluster_client
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import site_address
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.preload import preload, preload_cluster_client
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.written_files import read_again
 

@@ -32,7 +32,7 @@ import typing as t
 from ansible import context
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.holder import person
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock.holder import person
 
 
 class LookupModule(LookupBase):

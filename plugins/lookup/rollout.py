@@ -47,20 +47,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import failed_commands, hosts_off
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
-    calls,
-    maintenance,
-    measured_canary,
-    outcome,
-    release,
-    release_tests,
-    rollback,
-    tasks,
-    turns,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import maintenance, release_tests, rollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, measured_canary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.steps import Step
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, outcome, release, turns
 
 # A lock that was taken this recently needs no renewal.
 FRESH_SECONDS = 2
@@ -124,7 +116,7 @@ class Questions(Inputs):
         """By host, the steps with task files whose answers the plan needs."""
         found = {}
         for host, asked in turns.questions(self.run.catalog, self.reported).items():
-            if items := [tasks.item_of(step, f"{step.tier} on {host}") for step in asked if step.hook]:
+            if items := [by_ansible.item_of(step, f"{step.tier} on {host}") for step in asked if step.hook]:
                 found[host] = items
         return found
 
@@ -136,7 +128,7 @@ class Questions(Inputs):
 
     def ask_handed(self) -> list[Values]:
         """The rounds of turns that the engine has handed to Ansible."""
-        return [tasks.round_of(together) for together in self.run.record.place.handed]
+        return [by_ansible.round_of(together) for together in self.run.record.place.handed]
 
     def has_no_members(self, host: str) -> bool:
         found = self.inspected(host).get("applications", {})
@@ -173,23 +165,23 @@ class Questions(Inputs):
         planned = self.raw["rollout_planned"]
         if not resumes and (self.host not in planned["turns"] or not self.is_due()):
             return []
-        results = tasks.results_of(self.host) if resumes else []
-        return tasks.items_of(self.turn, self.host, results, planned["title"], planned["shared"])
+        results = by_ansible.results_of(self.host) if resumes else []
+        return by_ansible.items_of(self.turn, self.host, results, planned["title"], planned["shared"])
 
     def ask_question(self) -> Values:
-        return calls.question(self.task, self)
+        return calls.question(self.at, self)
 
     def ask_release(self) -> Values:
-        return calls.release_of(self.task, self.run)
+        return calls.release_of(self.at, self.run)
 
     def ask_old_slot(self) -> str:
-        return calls.old_slot(self.task, self.run)
+        return calls.old_slot(self.at, self.run)
 
     def ask_seen(self) -> list[str]:
-        return list(self.task.turn.seen)
+        return list(self.at.turn.seen)
 
     def ask_is_measured(self) -> bool:
-        return measured_canary.is_measured(self.task.step.tier, self)
+        return measured_canary.is_measured(self.at.step.tier, self)
 
     def ask_succeeded(self) -> bool:
         return self.run.succeeded()

@@ -48,7 +48,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import teardown
 
 
 class LookupModule(LookupBase):

@@ -61,7 +61,7 @@ def backed_up(settings: Settings) -> list[str]:
 
 
 def rolled_until(settings: Settings, tier: str) -> float:
-    """Until when a rollout works on the tier, at most; 0 where none does. It says so by the time of a file (_rollout/calls.py)."""
+    """Until when a rollout works on the tier, at most; 0 where none does. It says so by the time of a file (_rollout/steps/calls.py)."""
     try:
         until = settings.set_of(tier).with_suffix(".rollout").stat().st_mtime
     except FileNotFoundError:

@@ -9,8 +9,9 @@ from simulation import FAULTS, WEB, Attempt, Platform
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls
 
 HOSTS = {"edge": "abc", "minio": "abcd", "mongodb": "abc", "neo4j": "ab", "postgresql": "abc", "redis": "abc"}
 APPS = {"web": {**WEB, "health": "/health"}}

@@ -27,7 +27,7 @@ from simulated_hosts import Broken, promise
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, reconcile, stored
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
 from ansible_collections.novacorrente.platform.programs.watch import peers
 
 # The hosts, and those of each application. An applier fills a graph that follows from the data.

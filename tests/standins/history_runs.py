@@ -18,19 +18,15 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup impo
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
-    calls,
-    majority,
-    members,
-    plan,
-    results,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_rollback import DataRollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.restore import Restore
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.strands import Strand, advance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import majority
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members, plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_rollback import DataRollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.restore import Restore
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, results
 
 GRAPH = "neo4j"
 APPS = {
@@ -84,11 +80,11 @@ def payload_of(version, host):
 class Conductor(Engine):
     """Takes the steps that have task files too, as Ansible does."""
 
-    def perform(self, task):
-        if not task.step.hook:
-            return (yield from super().perform(task))
-        result = yield calls.Call("hook", {"name": task.step.hook, "tier": task.step.tier}, host=task.host)
-        self.run.record.apply(task.host, results.events(task, result, self.run.record, 0))
+    def perform(self, at):
+        if not at.step.hook:
+            return (yield from super().perform(at))
+        result = yield calls.Call("hook", {"name": at.step.hook, "tier": at.step.tier}, host=at.host)
+        self.run.record.apply(at.host, results.events(at, result, self.run.record, 0))
         return result
 
     def conduct(self, phase):
@@ -243,17 +239,17 @@ class Attempt:
 
     def work_on_data(self, kind, **given):
         if (yield from self.engine.open()):
-            yield from self.engine.conduct(kind(self.engine, self.checkout, self.checkout.hosts[0], **given).flow)
+            yield from self.engine.conduct(kind(self.engine, self.checkout, self.checkout.hosts[0], **given).sequence)
             yield from self.engine.close()
 
     # The calls
 
-    def drive(self, flow):
+    def drive(self, generator):
         try:
-            due = advance(Strand(flow), None, lambda _news: 0)
+            due = advance(Branch(generator), None, lambda _news: 0)
             while due:
-                strand, call = due.pop(self.order.randrange(len(due)))
-                due += advance(strand, self.answer(call), lambda _news: 0)
+                branch, call = due.pop(self.order.randrange(len(due)))
+                due += advance(branch, self.answer(call), lambda _news: 0)
         except Killed:
             self.was_killed = True
         return self

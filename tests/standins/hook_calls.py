@@ -3,8 +3,8 @@
 
 from cluster_simulation import ClusterPlatform, catalog_of
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import hooks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import outside_turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import hooks
 
 
 def context_of(tier, staged=None, **role_values):
@@ -22,11 +22,11 @@ def context_of(tier, staged=None, **role_values):
 
 def take(step, context, answer=lambda _call: {}):
     """Returns the calls and the step's result."""
-    flow, made = hooks.perform(outside_turns(step, context.host), context), []
+    generator, made = hooks.perform(outside_turns(step, context.host), context), []
     try:
-        made.append(next(flow))
+        made.append(next(generator))
         while True:
-            made.append(flow.send(answer(made[-1])))
+            made.append(generator.send(answer(made[-1])))
     except StopIteration as ended:
         return made, ended.value
 

@@ -22,10 +22,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup impo
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_rollback import DataRollback
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.restore import Restore
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import selected
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.strands import Strand, advance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_rollback import DataRollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.restore import Restore
 
 # The call fails. Its connection drops before it, or during it. It is made, and its host answers no more.
 # The controller is killed before it, or during it. What has begun on a host goes on there.
@@ -296,16 +296,16 @@ class Attempt:
         else:
             work = Restore(*given, in_check_mode, home="/srv/backup", sharing={"web": SHARING})
         try:
-            due = advance(Strand(self.play(work)), None, lambda _news: 0)
+            due = advance(Branch(self.play(work)), None, lambda _news: 0)
             while due:
-                strand, call = due.pop(0)
-                due += advance(strand, self.make(call), lambda _news: 0)
+                branch, call = due.pop(0)
+                due += advance(branch, self.make(call), lambda _news: 0)
         except Killed:
             self.was_killed = True
 
     def play(self, work):
         if (yield from self.engine.open()):
-            yield from self.engine.conduct(work.flow)
+            yield from self.engine.conduct(work.generator)
             yield from self.engine.close()
 
     def make(self, call):

@@ -11,12 +11,13 @@ from simulated_hosts import BAD, ERRS, World, promise
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import calls, members, plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.answers import LockAnswer
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import LockAnswer
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.strands import Strand, advance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members, plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls
 
 # The call fails. Its connection drops before it. It is made, and its host answers no more.
 # The controller is killed before it or after it. Ctrl-C comes during it. Another run takes the lock before it.
@@ -140,11 +141,11 @@ class Attempt:
         self.drive(engine.deploy() if release else engine.roll_back(), engine)
         return platform.run
 
-    def drive(self, flow, engine):
+    def drive(self, generator, engine):
         order = random.Random(self.seed)
-        due = advance(Strand(flow), None, lambda _news: 0)
+        due = advance(Branch(generator), None, lambda _news: 0)
         while due:
-            strand, call = due.pop(order.randrange(len(due)))
+            branch, call = due.pop(order.randrange(len(due)))
             fault = self.fault if len(self.made) == self.number else ""
             self.made.append(call)
             answer = self.answer(call, fault)
@@ -156,7 +157,7 @@ class Attempt:
             if fault in ("kill", "kill after", "interrupt"):
                 self.is_killed = True
                 return
-            due += advance(strand, answer, lambda _news: 0)
+            due += advance(branch, answer, lambda _news: 0)
 
     def check_migration(self, call, answer):
         """Only a backup host that stays away, or that refuses the point, lets a migration go without one."""

@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
 from corrente import images, playbooks, presets, upgraded
 from corrente.cache import layout_of
 from corrente.commands import releases

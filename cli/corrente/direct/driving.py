@@ -10,7 +10,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.status
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.display import Display
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from corrente.direct.children import Children
 from corrente.direct.roll_call import find_hosts_off

@@ -12,11 +12,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import records
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.display import measured, measurement
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.reports import archive_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.session import Answer, Channel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reports import archive_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import BACK, FAILED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import BACK, FAILED
 from corrente import playbooks
 from corrente.errors import Failure, Stale
 from corrente.summary import addresses_of, version_of

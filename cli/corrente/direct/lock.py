@@ -19,8 +19,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.lock
     request,
     take,
 )
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import checkout, holder
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.majority import Lock
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import checkout, holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock.majority import Lock
 from corrente.direct.children import Children
 from corrente.direct.roll_call import find_hosts_off
 from corrente.errors import Failure, Stale

@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver impo
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import selected
 from corrente.direct import ending
 from corrente.direct.children import Children
 from corrente.direct.deployment import errors_explained

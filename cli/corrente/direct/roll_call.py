@@ -12,7 +12,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import roll_call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import roll_call
 from corrente.direct.children import Children
 
 

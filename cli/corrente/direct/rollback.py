@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driv
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import selected
 from corrente.direct import ending
 from corrente.direct.children import Children
 from corrente.direct.driving import driver_for

@@ -19,8 +19,8 @@ from .._base.advice import for_this_user
 from .._base.module_cache import LOST
 from .._catalog.catalog import Catalog
 from .._catalog.sources import COLLECTION
-from .._rollout.action import RolloutAction
 from .._rollout.model import Values
+from .action import RolloutAction
 from .controller import Controller
 from .session import Answer, Channel, Session
 

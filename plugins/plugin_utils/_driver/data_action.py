@@ -9,9 +9,9 @@ import typing as t
 
 from .._backup.inventory import Stores
 from .._base import hosts_off
-from .._rollout import record
-from .._rollout.action import Result, RolloutAction
-from .._rollout.data_work import DataWork
+from .._rollout.run import record
+from .._rollout.sequences.data_work import DataWork
+from .action import Result, RolloutAction
 from .playbook import PhaseDriver, driver_in
 
 
@@ -37,6 +37,6 @@ class DataAction(RolloutAction):
     def conduct(self, work_of: t.Callable[[PhaseDriver], DataWork]) -> Result:
         """Returns the variable `rollout`, with the run's result. The flow has ended unless it has handed over turns."""
         with self.driver() as driver:
-            driver.drive(work_of(driver).flow())
+            driver.drive(work_of(driver).sequence())
         kept = driver.site.run.record
         return {**kept.rollout, "result": kept.result, "changed": kept.checked is not None}

@@ -13,11 +13,11 @@ import typing as t
 from ...module_utils._base.inert import inert
 from .._base import run_result
 from .._base.status_line import STATUS
-from .._rollout import steps
-from .._rollout.calls import Call
-from .._rollout.flows import Progress
-from .._rollout.model import RESTART, Plan, Task, Values
-from .._rollout.state import Run
+from .._rollout.calls.requests import Progress
+from .._rollout.model import RESTART, HostStep, Plan, Values
+from .._rollout.run.state import Run
+from .._rollout.steps import steps
+from .._rollout.steps.calls import Call
 from .._validation.findings import Finding
 from .._validation.notices import CODE as SHOWN_ONCE
 from .._validation.report import for_scripts, warning_line
@@ -97,8 +97,8 @@ def text_of(warning: t.Any) -> str:
     return str(warning.event.msg if hasattr(warning, "event") else warning)
 
 
-def member_of(task: Task) -> tuple[str, str]:
-    return task.turn.tier, task.host
+def member_of(at: HostStep) -> tuple[str, str]:
+    return at.turn.tier, at.host
 
 
 class Display:
@@ -174,58 +174,58 @@ class Display:
                 self.warn(f"Warning: {text}")
 
     def progress(self, progress: Progress) -> None:
-        task, result = progress
+        at, result = progress
         if result is None:
-            is_new = self.begin(task)
-            self.show_step(task, is_new)
+            is_new = self.begin(at)
+            self.show_step(at, is_new)
             return
-        for line in [*result.get("said", ()), *self.notes_of(task.step, result)]:
+        for line in [*result.get("said", ()), *self.notes_of(at.step, result)]:
             self.say(line)
-        if isinstance(task.step, steps.End):
-            self.end(member_of(task))
-            self.working.pop(member_of(task), None)
-        if isinstance(task.step, (steps.Configure, steps.ConfigureNew)) and result.get("changed"):
-            self.say(f"{task.step.tier}: its users or settings {'would change' if self.run.dry else 'have changed'}")
-        if not result.get("failed") and self.is_live(task):
-            self.say(f"{task.step.tier} {task.host}: {self.release_in(task)} is live")
+        if isinstance(at.step, steps.End):
+            self.end(member_of(at))
+            self.working.pop(member_of(at), None)
+        if isinstance(at.step, (steps.Configure, steps.ConfigureNew)) and result.get("changed"):
+            self.say(f"{at.step.tier}: its users or settings {'would change' if self.run.dry else 'have changed'}")
+        if not result.get("failed") and self.is_live(at):
+            self.say(f"{at.step.tier} {at.host}: {self.release_in(at)} is live")
 
-    def release_in(self, task: Task) -> str:
+    def release_in(self, at: HostStep) -> str:
         """A restore and a rollback also start the members that keep their release."""
-        if task.turn.kind == RESTART:
+        if at.turn.kind == RESTART:
             return "the member"
         if not self.run.back_to:
             return "the new release"
-        staged = self.run.staged(task.step.tier, task.host)
+        staged = self.run.staged(at.step.tier, at.host)
         return "its unchanged release" if staged.get("release") == staged.get("current") else "the old release"
 
     def notes_of(self, step: steps.Step, result: Values) -> t.Sequence[str]:
         """The report has the evidence of a canary that has passed."""
         return () if isinstance(step, steps.LocalCanary) else result.get("notes", ())
 
-    def show_step(self, task: Task, is_new: bool) -> None:
+    def show_step(self, at: HostStep, is_new: bool) -> None:
         """A step ``is_new`` if it has begun an entry of the timeline."""
-        if is_new and task.turn.goes_back:
-            self.say(f"{task.step.tier} {task.host}: rolling back")
-        if work := task.step.format(task.host):
-            self.working[member_of(task)] = work
+        if is_new and at.turn.goes_back:
+            self.say(f"{at.step.tier} {at.host}: rolling back")
+        if work := at.step.format(at.host):
+            self.working[member_of(at)] = work
             self.refresh()
 
-    def is_live(self, task: Task) -> bool:
+    def is_live(self, at: HostStep) -> bool:
         """Whether from this step on only the wanted release gets requests."""
-        taken = [step for step in task.turn.steps if step.step]
-        drains = [step for step in taken if isinstance(step, steps.Drain) and task.turn.replaces]
-        return bool(taken) and task.step is (drains or taken)[-1] and not task.turn.goes_back
+        taken = [step for step in at.turn.steps if step.step]
+        drains = [step for step in taken if isinstance(step, steps.Drain) and at.turn.replaces]
+        return bool(taken) and at.step is (drains or taken)[-1] and not at.turn.goes_back
 
-    def begin(self, task: Task) -> bool:
+    def begin(self, at: HostStep) -> bool:
         """Returns whether the step begins an entry of the timeline."""
-        name = BACK if task.turn.goes_back else task.step.step
-        if not task.step.step or self.open.get(member_of(task), {}).get("step") == name:
+        name = BACK if at.turn.goes_back else at.step.step
+        if not at.step.step or self.open.get(member_of(at), {}).get("step") == name:
             return False
-        self.end(member_of(task))
+        self.end(member_of(at))
         run = self.run.record.rollout.get("run", "")
-        place = {"run": run, "tier": task.step.tier, "member": task.host, "step": name}
-        self.open[member_of(task)] = {"time": round(time.time(), 3), "event": "begin", **place, "seconds": None}
-        self.note(self.open[member_of(task)])
+        place = {"run": run, "tier": at.step.tier, "member": at.host, "step": name}
+        self.open[member_of(at)] = {"time": round(time.time(), 3), "event": "begin", **place, "seconds": None}
+        self.note(self.open[member_of(at)])
         return True
 
     def end(self, member: tuple[str, str]) -> None:

@@ -17,16 +17,16 @@ from .._awx import revisions
 from .._base import failed_commands
 from .._base.values import plain
 from .._monitoring import notifications, silences
-from .._rollout import steps
-from .._rollout.answers import LockAnswer
-from .._rollout.calls import CONTROLLER, Call
-from .._rollout.flows import Flow, Planned, Progress
+from .._rollout.calls.answers import LockAnswer
+from .._rollout.calls.requests import Calls, Planned, Progress
+from .._rollout.calls.scheduler import Branch, Due, advance
 from .._rollout.model import Values
-from .._rollout.reports import save_diagnostics
-from .._rollout.strands import Due, Strand, advance
+from .._rollout.steps import steps
+from .._rollout.steps.calls import CONTROLLER, Call
 from . import lock
 from .display import Display
 from .probe import Probe
+from .reports import save_diagnostics
 from .session import Answer
 from .site import Site
 
@@ -56,13 +56,13 @@ class Driver:
         self.site, self.display, self.invocation = site, display, invocation
         self.engine, self.probe, self.ended = site.engine(), Probe(site), threading.Event()
         # The calls that are under way, each with the strand that waits for it.
-        self.waiting: dict[concurrent.futures.Future[Answer], tuple[Strand, Call]] = {}
+        self.waiting: dict[concurrent.futures.Future[Answer], tuple[Branch, Call]] = {}
         self.has_changed = False
 
-    def run(self, flow: Flow[Returned]) -> Returned:
+    def run(self, generator: Calls[Returned]) -> Returned:
         """Ctrl-C and other errors undo the temporary changes, and release the lock."""
         try:
-            return self.drive(flow)
+            return self.drive(generator)
         except BaseException:
             self.abort()
             raise
@@ -75,7 +75,7 @@ class Driver:
         # The terminal may be gone.
         with contextlib.suppress(OSError):
             self.display.interrupted()
-        for future, (_strand, call) in self.waiting.items():
+        for future, (_branch, call) in self.waiting.items():
             is_taking = call.module == "rollout_lock" and call.arguments["state"] == "taken"
             if is_taking and (taken := LockAnswer(future.result())).held:
                 self.engine.note_lock(taken)
@@ -85,8 +85,8 @@ class Driver:
         self.waiting = {}
         self.drive(self.engine.abort())
 
-    def drive(self, flow: Flow[Returned]) -> Returned:
-        root = Strand(flow)
+    def drive(self, generator: Calls[Returned]) -> Returned:
+        root = Branch(generator)
         self.begin(advance(root, None, self.tell))
         while self.waiting:
             done, _others = concurrent.futures.wait(self.waiting, SILENCE, concurrent.futures.FIRST_COMPLETED)
@@ -94,17 +94,17 @@ class Driver:
                 # The lock names a dead process, so another run may have it by now.
                 os._exit(1)
             if not done:
-                self.display.waits([call for _strand, call in self.waiting.values()])
+                self.display.waits([call for _branch, call in self.waiting.values()])
             for future in done:
                 answer = future.result()
                 self.display.answered(answer)
-                strand, _call = self.waiting.pop(future)
-                self.begin(advance(strand, answer, self.tell))
+                branch, _call = self.waiting.pop(future)
+                self.begin(advance(branch, answer, self.tell))
         return t.cast(Returned, root.returned)
 
     def begin(self, due: Due) -> None:
-        for strand, call in due:
-            self.waiting[self.site.submit(self.prepare(call))] = strand, call
+        for branch, call in due:
+            self.waiting[self.site.submit(self.prepare(call))] = branch, call
 
     def tell(self, news: Progress | Planned) -> float:
         run = self.site.run
@@ -114,7 +114,7 @@ class Driver:
                 self.notify("started", news.plan["text"])
             return time.time()
         self.display.progress(news)
-        step, result = news.task.step, news.result
+        step, result = news.at.step, news.result
         if result and result.get("changed") and not step.dry and not isinstance(step, TEMPORARY):
             self.has_changed = True
         if self.probe.directory and isinstance(step, steps.Drain) and result is not None:

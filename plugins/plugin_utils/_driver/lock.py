@@ -10,8 +10,8 @@ import typing as t
 
 from .._base import hosts_off, lock_hosts
 from .._catalog.catalog import managed_hosts
-from .._rollout import holder
-from .._rollout.majority import Lock
+from .._rollout.lock import holder
+from .._rollout.lock.majority import Lock
 from .controller import Controller, Inventory
 from .errors import Unsuited
 from .session import Answer

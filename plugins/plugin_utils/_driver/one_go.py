@@ -10,16 +10,16 @@ from ansible import context
 
 from .._base import short_output
 from .._base.values import plain
-from .._rollout import record
-from .._rollout.action import Result, RolloutAction
 from .._rollout.model import Values
+from .._rollout.run import record
 from .._state import run
 from .._validation.placeholders import placeholder_report
 from . import drill, inspection, records, transfer
+from .action import Result, RolloutAction
 from .connections import InTask
 from .driver import Driver
 from .errors import HasErrors, NotPushed, Unsuited
-from .playbook import display_of, show_report
+from .playbook_display import display_of, show_report
 from .site import Site
 
 # These options of ansible-playbook are about plays and tasks.

@@ -4,112 +4,21 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import os
-import pathlib
 import time
 import typing as t
 
 from ...module_utils._host import moves
-from .._base import run_result, short_output
 from .._base.values import plain
-from .._rollout import record, steps
-from .._rollout.action import RolloutAction
-from .._rollout.calls import Call
-from .._rollout.model import Plan, Task, Values
-from .._rollout.reports import archive_of
+from .._rollout.model import Values
+from .._rollout.run import record
+from .._rollout.steps.calls import Call
+from .action import RolloutAction
 from .connections import InTask
-from .display import Display, measured, measurement
 from .driver import Driver, Work
+from .playbook_display import display_of
 from .session import Answer
 from .site import Site
-
-# What a call does that may take long.
-WORK = {
-    "staged": "staging the release, and pulling its image",
-    "active": "waiting for the new containers",
-    "retired": "waiting for the old containers to stop",
-    "drained": "waiting for the open requests",
-    "app_command": "running a command of the release",
-    "gate": "waiting for the gate",
-}
-
-
-class PlaybookDisplay(Display):
-    """The short output, in a playbook that `corrente` has started. The plan is also written to ``plan_file``."""
-
-    plan_file = ""
-
-    def plan(self, plan: Plan) -> None:
-        super().plan(plan)
-        if self.plan_file:
-            text = json.dumps(plan, indent=4, sort_keys=True)
-            pathlib.Path(self.plan_file).expanduser().write_text(f"{text}\n", encoding="utf-8")
-
-    def show_plan(self, plan: Plan) -> None:
-        if self.run.dry or plan["refused"] or not plan["changes"]:
-            self.controller.echo("\n".join(plan["table"]))
-        else:
-            super().show_plan(plan)
-
-    def live(self, domain: str) -> None:
-        has_routes = any(entry["routes"] for entry in self.run.catalog.values())
-        what = f"{domain} is live" if has_routes and domain else "All members are running"
-        if self.run.outcomes:
-            self.say(f"{what}. Monitoring and backups are set up next.")
-
-    def show_status(self, work: str) -> None:
-        short_output.show_status(work)
-
-
-class DetailedDisplay(PlaybookDisplay):
-    """For the log of ansible-playbook and AWX: the whole plan, and a line for each step."""
-
-    def show_plan(self, plan: Plan) -> None:
-        self.controller.echo("\n".join(plan["table"]))
-
-    def show_status(self, work: str) -> None:
-        """It has no status line."""
-
-    def notes_of(self, step: steps.Step, result: Values) -> t.Sequence[str]:
-        return list(result.get("notes", ()))
-
-    def show_step(self, task: Task, is_new: bool) -> None:
-        step, place = task.step, f"{task.step.tier} {task.host}"
-        if is_new and task.turn.goes_back:
-            self.say(f"{place}: roll back")
-        elif is_new and not isinstance(step, (steps.Retire, steps.Undrain)):
-            self.say(f"{place}: {step.step}")
-        elif not is_new and isinstance(step, steps.Migrate):
-            self.say(f"{place}: {step.key}")
-
-    def waits(self, calls: t.Iterable[Call]) -> None:
-        for call in calls:
-            kind = "gate" if call.module.endswith("_gate") else call.arguments.get("state", call.module)
-            work = WORK.get(kind, "waiting")
-            self.say(f"{' '.join(filter(None, [call.arguments.get('tier'), call.host]))}: still {work}")
-
-
-def display_of(site: Site) -> PlaybookDisplay:
-    """Its clock begins with the rollout."""
-    elapsed = time.time() - site.run.record.rollout.get("started", time.time())
-    kind = PlaybookDisplay if short_output.is_on() else DetailedDisplay
-    display = kind(site.controller, site.run, time.monotonic() - max(0.0, elapsed), "The next run")
-    display.plan_file = site.value("plan_file", "")
-    return display
-
-
-def show_report(driver: Driver) -> None:
-    """What the probe has measured, and the last lines that failed members have logged."""
-    site, report = driver.site, driver.engine.report
-    run_result.note(probe=measurement(report))
-    if short_output.is_on() and (lines := measured(report)):
-        site.controller.echo("\n".join(lines))
-    elif directory := report.get("directory"):
-        site.controller.echo(pathlib.Path(directory, "report.md").read_text(encoding="utf-8"))
-    for (tier, member), lines in site.run.record.logs.items():
-        archive = archive_of(site.of_run().variables["rollout_reports"], tier, member)
-        site.controller.echo("\n    ".join([f"Last lines of {tier} on {member} (more in {archive}):", *lines]))
 
 
 def done(answer: Values) -> Work:

@@ -11,8 +11,8 @@ import typing as t
 
 from .._base.programs import PROBE_HERE
 from .._base.values import plain
-from .._rollout import probing
-from .._rollout.inputs import Inputs
+from .._rollout.inventory import probing
+from .._rollout.inventory.inputs import Inputs
 from .session import Answer
 from .site import Site
 

@@ -11,8 +11,8 @@ import shlex
 from ...module_utils._base.reports import remove_old_runs
 from ...module_utils._host.converged import SURROUNDINGS
 from .._base import hosts_off
-from .._rollout import aftermath
 from .._rollout.model import Values
+from .._rollout.run import aftermath
 from .._state.local import report_files
 from .driver import Driver
 from .site import Site

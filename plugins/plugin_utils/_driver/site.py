@@ -21,14 +21,14 @@ from .._base import hosts_off
 from .._base.inventory import run_directory
 from .._base.values import plain
 from .._catalog.sources import ROLES, role_variables
-from .._rollout.calls import Call
 from .._rollout.engine import Engine
-from .._rollout.inputs import Inputs
+from .._rollout.inventory.inputs import Inputs
+from .._rollout.inventory.staging import staging_call
+from .._rollout.inventory.variables import Lazy
 from .._rollout.model import Entry, Plan, Values
-from .._rollout.record import Record
-from .._rollout.staging import staging_call
-from .._rollout.state import Run, selected
-from .._rollout.variables import Lazy
+from .._rollout.run.record import Record
+from .._rollout.run.state import Run, selected
+from .._rollout.steps.calls import Call
 from . import lock
 from .controller import Controller
 from .session import Answer, Channel

@@ -18,40 +18,29 @@ import typing as t
 
 from .._base import hosts_off
 from .._base.playbook_options import names_in
-from . import (
-    aftermath,
-    calls,
-    hooks,
-    maintenance,
-    members,
-    objections,
-    points,
-    release_tests,
-    restarts,
-    results,
-    rollback,
-    singletons,
-    turns,
-)
-from .answers import Answer, LockAnswer
-from .calls import Call
-from .flows import Flow, Planned, Progress, Together, on, on_host
-from .model import Entry, Plan, Task, Turn, Values, outside_turns
-from .parallel import Round
-from .reconciler import Reconciler
-from .release import Taker
-from .state import DONE, PROBE, UNCLEAR, Run
-from .steps import Step
+from .calls.answers import Answer, LockAnswer
+from .calls.requests import Calls, Planned, Progress, Together, on, on_host
+from .desired.reconciler import Reconciler
+from .model import Entry, HostStep, Plan, Turn, Values, outside_turns
+from .planning import maintenance, members, objections, release_tests, rollback, singletons
+from .run import aftermath
+from .run.state import DONE, PROBE, UNCLEAR, Run
+from .steps import calls, hooks, results
+from .steps.calls import Call
+from .steps.steps import Step
+from .turns import points, restarts, turns
+from .turns.parallel import Turns
+from .turns.release import Taker
 
 # A part of a phase. It returns the rounds of turns that follow it.
-Stage = t.Callable[[], Flow[t.Sequence[Round]]]
+Phase = t.Callable[[], Calls[t.Sequence[Turns]]]
 
 
-def at_once(flows: t.Sequence[Flow[None]]) -> Flow[None]:
-    if len(flows) == 1:
-        yield from flows[0]
+def at_once(generators: t.Sequence[Calls[None]]) -> Calls[None]:
+    if len(generators) == 1:
+        yield from generators[0]
     else:
-        yield Together(flows)
+        yield Together(generators)
 
 
 class Platform(t.Protocol):
@@ -111,21 +100,21 @@ class Engine:
 
     # Whole runs
 
-    def deploy(self) -> Flow[None]:
+    def deploy(self) -> Calls[None]:
         """Brings the members to what the inventory describes."""
         yield from self.whole(self.stage(), deploys=True)
 
-    def roll_back(self, to: str = "") -> Flow[None]:
+    def roll_back(self, to: str = "") -> Calls[None]:
         """Brings them to a kept release set, by default the last known good one that differs from what runs."""
         yield from self.whole(self.recall(to))
 
-    def compare(self) -> Flow[Plan]:
+    def compare(self) -> Calls[Plan]:
         """The plan of a deployment, in a dry run."""
         yield from self.stage()
         yield from self.plan()
         return self.run.plan
 
-    def whole(self, read: Flow[None], deploys: bool = False) -> Flow[None]:
+    def whole(self, read: Calls[None], deploys: bool = False) -> Calls[None]:
         """``read`` finds out which release each member is to run."""
         if not (yield from self.open(deploys)):
             return
@@ -139,13 +128,13 @@ class Engine:
             yield from self.finish()
         yield from self.close()
 
-    def read_and_plan(self, read: Flow[None]) -> Flow[None]:
+    def read_and_plan(self, read: Calls[None]) -> Calls[None]:
         yield from read
         # A member that could not be staged would only be reported again, as one that did not answer.
         if not self.run.record.problems:
             yield from self.plan()
 
-    def abort(self) -> Flow[None]:
+    def abort(self) -> Calls[None]:
         """After an interruption. Calls that are still under way end first, since the repair waits for them."""
         if "run" not in self.run.record.rollout:
             return
@@ -157,7 +146,7 @@ class Engine:
 
     # The phases
 
-    def open(self, deploys: bool = False) -> Flow[bool]:
+    def open(self, deploys: bool = False) -> Calls[bool]:
         """Takes the lock, and undoes what a dead rollout has left. Returns whether it has the lock."""
         taken = {"state": "taken", "lock_hosts": self.lock_roots()}
         lock = LockAnswer((yield Call("rollout_lock", taken, host=self.keeper)))
@@ -165,11 +154,11 @@ class Engine:
             self.problem(results.without_lock(self.keeper, lock.values))
             return False
         self.note_lock(lock)
-        flows = [self.admit(lock.deployed)] if deploys else []
+        generators = [self.admit(lock.deployed)] if deploys else []
         for host in self.everybody or self.hosts:
             # What validation saw is old if a rollout has died since.
-            flows.append(self.repair(host, lock.taken_over or self.platform.left_open(host)))
-        yield Together(flows)
+            generators.append(self.repair(host, lock.taken_over or self.platform.left_open(host)))
+        yield Together(generators)
         if self.run.succeeded():
             yield from self.reconciler.load(lock.values.get("desired", {}))
             self.run.record.deploys_all = deploys and self.tiers.keys() == self.run.catalog.keys()
@@ -178,33 +167,33 @@ class Engine:
             unchanged.tiers = [tier for tier in unchanged.tiers if tier not in self.run.out_of_line()]
         return True
 
-    def plan(self) -> Flow[None]:
+    def plan(self) -> Calls[None]:
         """Plans from what staging has reported, and tries what can be tried without a change."""
         yield from self.proceed([self.decide, self.turns_of(turns.dry_runs)])
 
-    def roll(self) -> Flow[None]:
+    def roll(self) -> Calls[None]:
         """After a failure nothing more is begun, and what was changed is rolled back."""
         after_failure = map(self.turns_of, (turns.restaging, turns.restaged, turns.backward))
         rebuilding = [self.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
         before = [self.require_probe, self.announce, self.move_singletons, *rebuilding]
         yield from self.proceed([*before, self.forward, *after_failure, self.turns_of(restarts.stops)])
 
-    def resume(self) -> Flow[None]:
+    def resume(self) -> Calls[None]:
         """Ends the holds of the applications that a deployment has started."""
         if not self.run.dry and self.run.succeeded():
             asked = names_in(self.platform.context(self.keeper).variables.get("resume_apps"))
             yield from self.reconciler.open_site(resumed=restarts.to_resume(self.run, asked))
 
-    def maintain(self) -> Flow[None]:
+    def maintain(self) -> Calls[None]:
         """In place of `roll`: takes one host at a time through its maintenance."""
         yield from self.proceed([self.require_probe, self.turns_of(maintenance.host_turns)])
 
-    def finish(self) -> Flow[None]:
+    def finish(self) -> Calls[None]:
         """Records the releases that passed, which a rollback leads to."""
         if (yield from self.reconciler.commit()):
             yield Together([self.record_as_good(host) for host in self.hosts])
 
-    def close(self) -> Flow[None]:
+    def close(self) -> Calls[None]:
         """Checks the hosts, and releases the lock. That stays if a restore goes on without its connection."""
         outlived = bool(self.run.record.result.get("goes_on"))
         self.report_migrations()
@@ -221,7 +210,7 @@ class Engine:
     def lock_roots(self) -> dict[str, str]:
         return {host: self.root_of(host) for host in self.lock_hosts or [self.keeper]}
 
-    def admit(self, deployed: Values) -> Flow[None]:
+    def admit(self, deployed: Values) -> Calls[None]:
         """The checkout is recorded before any change, since a killed run may leave some of it deployed."""
         answer = yield Call("checkout", {"deployed": deployed})
         if self.run.dry:
@@ -233,7 +222,7 @@ class Engine:
         if answer.get("refusal") or answer.get("failed") or answer.get("refused"):
             self.problem(answer.get("refusal") or answer["msg"])
 
-    def repair(self, host: str, is_open: bool | None) -> Flow[None]:
+    def repair(self, host: str, is_open: bool | None) -> Calls[None]:
         """A host that does not answer is left to the plan."""
         if is_open is None:
             listed = Answer((yield on(host, calls.list_left_open(self.root_of(host)))))
@@ -247,19 +236,19 @@ class Engine:
 
     # Planning
 
-    def stage(self) -> Flow[None]:
+    def stage(self) -> Calls[None]:
         tiers = [tier for tier in self.tiers if tier not in self.run.record.unchanged.tiers]
         yield Together([self.read_members(host, tiers, self.staging) for host in self.hosts])
 
-    def stage_first(self, tiers: t.Sequence[str]) -> Flow[None]:
+    def stage_first(self, tiers: t.Sequence[str]) -> Calls[None]:
         """In the first deployment. Nothing is served yet, so a host pulls the images of two tiers at a time."""
         # A recovery holds the applications until their data are back.
         tiers = [tier for tier in tiers if tier not in self.run.record.unchanged.tiers]
-        flows = []
+        generators = []
         for host in self.hosts:
             waiting = iter(tiers)
-            flows += [self.read_members(host, waiting, self.staging) for _lane in range(2)]
-        yield Together(flows)
+            generators += [self.read_members(host, waiting, self.staging) for _lane in range(2)]
+        yield Together(generators)
         self.run.record.staged = list(tiers)
 
     def staging(self, tier: str, host: str) -> t.Sequence[Call]:
@@ -267,7 +256,7 @@ class Engine:
         # A dry run has not pulled the image that the further calls check.
         return [dataclasses.replace(made[0], dry=True)] if self.run.dry else made
 
-    def recall(self, to: str) -> Flow[None]:
+    def recall(self, to: str) -> Calls[None]:
         def reading(tier: str, host: str) -> t.Sequence[Call]:
             return [Call("release", {"state": "reported", "tier": tier, "root": self.root_of(host)})]
 
@@ -283,7 +272,7 @@ class Engine:
         host: str,
         tiers: t.Iterable[str],
         calls_of: t.Callable[[str, str], t.Sequence[Call]],
-    ) -> Flow[None]:
+    ) -> Calls[None]:
         """A member without an answer has no state, so the plan refuses."""
         for tier in tiers:
             if host not in self.tiers[tier]["hosts"]:
@@ -296,10 +285,10 @@ class Engine:
             else:
                 self.platform.note(host, {f"{self.tiers[tier]['prefix']}_release": answer.values})
 
-    def decide(self) -> Flow[t.Sequence[Round]]:
+    def decide(self) -> Calls[t.Sequence[Turns]]:
         """Ansible has asked the questions that need task files."""
 
-        def ask(host: str, asked: t.Iterable[Step]) -> Flow[None]:
+        def ask(host: str, asked: t.Iterable[Step]) -> Calls[None]:
             for step in asked:
                 if not step.hook:
                     yield from self.perform(outside_turns(step, host))
@@ -326,10 +315,10 @@ class Engine:
 
     # Rolling
 
-    def start_probe(self) -> Flow[None]:
+    def start_probe(self) -> Calls[None]:
         self.probe_start = yield Call("probe_program", {"do": "start"})
 
-    def require_probe(self) -> Flow[t.Sequence[Round]]:
+    def require_probe(self) -> Calls[t.Sequence[Turns]]:
         """No running member is changed unless the probe watches. It may have started before the hosts' set-up."""
         record = self.run.record
         if not record.watcher or record.prober or self.run.stopped():
@@ -346,7 +335,7 @@ class Engine:
             yield Call("probe_program", {"do": "baseline"})
         return []
 
-    def announce(self) -> Flow[t.Sequence[Round]]:
+    def announce(self) -> Calls[t.Sequence[Turns]]:
         """Writes the record of what should run, before the first change."""
         run = self.run
         if run.dry or "run" not in run.record.rollout:
@@ -359,7 +348,7 @@ class Engine:
             yield from self.reconciler.announce(points.attempting(run), **notes)
         return []
 
-    def move_singletons(self) -> Flow[t.Sequence[Round]]:
+    def move_singletons(self) -> Calls[t.Sequence[Turns]]:
         if "run" not in self.run.record.rollout:
             return []
         return (yield from singletons.move(self.reconciler, self.tiers))
@@ -369,21 +358,21 @@ class Engine:
         is_due = self.hands_over and not (run.stopped() or run.dry or run.apart or run.back_to)
         return restarts.rebuilds(run, restarts.needed_by_plan(run)) if is_due else []
 
-    def forward(self) -> Flow[t.Sequence[Round]]:
+    def forward(self) -> Calls[t.Sequence[Turns]]:
         """New certificates are no reason to bring users and indexes to what the inventory asks for."""
         yield from ()
         return turns.forward(self.run, not self.run.apart, self.in_parallel, self.compares_all)
 
-    def turns_of(self, find: t.Callable[[Run], t.Sequence[Turn]]) -> Stage:
+    def turns_of(self, find: t.Callable[[Run], t.Sequence[Turn]]) -> Phase:
         """A stage whose turns come one after another."""
 
-        def stage() -> Flow[t.Sequence[Round]]:
+        def stage() -> Calls[t.Sequence[Turns]]:
             yield from ()
             return [[turn] for turn in find(self.run)]
 
         return stage
 
-    def proceed(self, stages: t.Sequence[Stage]) -> Flow[None]:
+    def proceed(self, stages: t.Sequence[Phase]) -> Calls[None]:
         """Ends early at turns that need task files. Once Ansible has taken those, the same phase goes on from there."""
         place = self.run.record.place
         place.handed = []
@@ -399,41 +388,41 @@ class Engine:
                 yield from self.take_round(place.rounds.pop(0))
         place.stages = 0
 
-    def take_round(self, together: Round) -> Flow[None]:
+    def take_round(self, together: Turns) -> Calls[None]:
         by_tier: dict[str, list[Turn]] = {}
         for turn in together:
             by_tier.setdefault(turn.tier, []).append(turn)
         yield from at_once([self.take_in_order(own) for own in by_tier.values()])
 
-    def take_in_order(self, own: t.Sequence[Turn]) -> Flow[None]:
+    def take_in_order(self, own: t.Sequence[Turn]) -> Calls[None]:
         """Only turns that have ended can stop the later ones. `Run.stopped` takes one that is under way for lost."""
         for turn in own:
             if turn is own[0] or set(self.run.record.outcomes.values()) <= {DONE}:
                 yield from at_once([self.take(turn, host) for host in turn.hosts])
 
-    def take(self, turn: Turn, host: str) -> Flow[None]:
+    def take(self, turn: Turn, host: str) -> Calls[None]:
         tasks = Taker(turn, host).take()
         # pylint: disable-next=stop-iteration-return
-        task = next(tasks)
+        at = next(tasks)
         while True:
-            result = yield from self.perform(task)
+            result = yield from self.perform(at)
             try:
-                task = tasks.send(result)
+                at = tasks.send(result)
             except StopIteration:
                 return
 
-    def perform(self, task: Task) -> Flow[Values]:
-        if task.step.hook:
-            raise ValueError(f"Only Ansible can run the hook {task.step.hook} of {task.step.tier}.")
-        yield Progress(task)
-        result = yield from on_host(task.host, hooks.perform(task, self.platform.context(task.host)))
-        now = yield Progress(task, result)
-        self.run.record.apply(task.host, results.events(task, result, self.run.record, now["time"]))
+    def perform(self, at: HostStep) -> Calls[Values]:
+        if at.step.hook:
+            raise ValueError(f"Only Ansible can run the hook {at.step.hook} of {at.step.tier}.")
+        yield Progress(at)
+        result = yield from on_host(at.host, hooks.perform(at, self.platform.context(at.host)))
+        now = yield Progress(at, result)
+        self.run.record.apply(at.host, results.events(at, result, self.run.record, now["time"]))
         if "facts" in result:
-            self.platform.note(task.host, result["facts"])
+            self.platform.note(at.host, result["facts"])
         return result
 
-    def recall_tests(self) -> Flow[None]:
+    def recall_tests(self) -> Calls[None]:
         """Beside a rollback, which must not wait for the backup host."""
         hosts = hosts_off.acting(self.groups.get("backup", ()))
         if not hosts or not self.run.back_to:
@@ -446,7 +435,7 @@ class Engine:
 
     # Ending
 
-    def record_as_good(self, host: str) -> Flow[None]:
+    def record_as_good(self, host: str) -> Calls[None]:
         for tier in self.run.passed(host):
             answer = Answer((yield on(host, calls.record_as_good(self.run, tier, self.root_of(host)))))
             if not self.run.catalog[tier]["remote"]:
@@ -463,14 +452,14 @@ class Engine:
                 returns = f" `{command}` returns them to before it." if app in self.run.record.pointed else ""
                 self.problem(changed + returns)
 
-    def check_and_unlock(self, outlived: bool) -> Flow[None]:
+    def check_and_unlock(self, outlived: bool) -> Calls[None]:
         if not outlived:
             yield from self.reconciler.conclude()
         records = aftermath.for_lock_host(self.run)
         yield Together([self.clean(host) for host in aftermath.hosts_to_clean(self.run, self.groups)])
         yield from self.unlock("left" if outlived else "released", **records)
 
-    def clean(self, host: str) -> Flow[None]:
+    def clean(self, host: str) -> Calls[None]:
         """A failure says nothing against the release, so only a run that was asked to clean fails by it."""
         context = self.platform.context(host)
         answer = Answer((yield aftermath.cleaning(context, host)))
@@ -481,7 +470,7 @@ class Engine:
         elif is_asked:
             yield Call("say", {"lines": [f"Images removed from {host}: {len(answer.values['removed'])}."]})
 
-    def unlock(self, state: str = "released", **records: t.Any) -> Flow[None]:
+    def unlock(self, state: str = "released", **records: t.Any) -> Calls[None]:
         """If the lock host is lost, people have to be notified above all. The next run takes the lock over."""
         answer = LockAnswer((yield calls.lock(self.run, state, **records)))
         if answer.lost:
@@ -489,8 +478,8 @@ class Engine:
         elif answer.failed:
             self.problem(f"The lock is not released: {answer.message}")
 
-    def stop_probe(self) -> Flow[None]:
-        def read_journal(host: str) -> Flow[None]:
+    def stop_probe(self) -> Calls[None]:
+        def read_journal(host: str) -> Calls[None]:
             self.journals[host] = Answer((yield on(host, calls.read_journal(self.root_of(host))))).output
 
         if not self.run.record.prober:

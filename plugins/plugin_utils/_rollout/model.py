@@ -11,8 +11,8 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps as kinds
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import Step
+from .steps import steps as kinds
+from .steps.steps import Step
 
 Values = t.Mapping[str, t.Any]
 
@@ -223,7 +223,7 @@ class Turn:
 
 
 @dataclasses.dataclass(frozen=True)
-class Task:
+class HostStep:
     """A step for one host. ``earlier`` has the results of the steps before it in the turn, by their name."""
 
     turn: Turn
@@ -236,5 +236,5 @@ class Task:
         return self.earlier.get(kinds.Switch.name, {})
 
 
-def outside_turns(step: Step, host: str) -> Task:
-    return Task(Turn(CHORE, step.tier, [host], [step]), host, step)
+def outside_turns(step: Step, host: str) -> HostStep:
+    return HostStep(Turn(CHORE, step.tier, [host], [step]), host, step)

@@ -1,5 +1,5 @@
 ---
-# For status.yml, gate.yml and restores. A rollout calls the module itself (plugins/plugin_utils/_rollout/calls.py).
+# For status.yml, gate.yml and restores. A rollout calls the module itself (plugins/plugin_utils/_rollout/steps/calls.py).
 # The question (phase, target, ...) comes by module_defaults of group/novacorrente.platform.gates.
 - name: Ask the gate of the application
   block:

@@ -1,5 +1,5 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A step that needs no task file of its tier (plugins/plugin_utils/_rollout/hooks.py).
+# A step that needs no task file of its tier (plugins/plugin_utils/_rollout/steps/hooks.py).
 - name: "{{ rollout_do.title }}"
   novacorrente.platform.rollout_step: {do: call}

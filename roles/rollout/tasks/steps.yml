@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Runs the steps that the engine gives (plugins/plugin_utils/_rollout/release.py). After a failure it gives others.
+# Runs the steps that the engine gives (plugins/plugin_utils/_rollout/turns/release.py). After a failure it gives others.
 - name: Run the steps
   block:
     - name: Run each step

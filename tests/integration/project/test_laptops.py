@@ -14,7 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import first_login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import InitError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
 
 
 @pytest.fixture

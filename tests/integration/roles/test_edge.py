@@ -14,7 +14,7 @@ from hook_calls import context_of, take
 from plays import write_files
 from templates import render
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
 
 DOCKER = """#!/bin/bash
 # One has no keepalived at the moment.

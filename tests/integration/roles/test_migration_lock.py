@@ -8,7 +8,7 @@ import simulation
 from plays import HERE, NOWHERE, run_playbook, write_files
 from simulated_hosts import World
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import tasks, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, turns
 
 MIGRATED = "No member of web was changed"
 # What the backup host does to the lock, the lock host, and what people are told.
@@ -25,7 +25,7 @@ def test_the_turn_of_a_migration(tmp_path, meanwhile, keeper, told):
     run = simulation.Attempt(World(simulation.catalog_of("one host"), []), 0).run("new")
     # As before that run.
     run.desired.apps["web"].set = "run-0002"
-    planned = tasks.round_of(turns.forward(run, configures=False)[0])
+    planned = by_ansible.round_of(turns.forward(run, configures=False)[0])
     rollout = {**run.record.rollout, "keeper": keeper, "lock_hosts": {keeper: str(tmp_path)}}
     variables = {
         **HERE,

@@ -20,7 +20,9 @@ from plays import HERE, REPOSITORY, run_playbook, write_files
 from ports import free_ports
 from prometheus_client import generate_latest
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model, steps, tasks, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, turns
 
 PROMETHEUS, ALERTMANAGER = shutil.which("prometheus"), shutil.which("prometheus-alertmanager")
 pytestmark = pytest.mark.servers
@@ -34,7 +36,7 @@ class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         planned = {"compared": [host for host in task_vars["groups"]["api"] if host.startswith("old")], "baseline": []}
         record.add("", rollout={"plan": {"tiers": {"api": planned}}})
-        tasks.set_results(task_vars["inventory_hostname"], [{}, {"slot": "b"}])
+        by_ansible.set_results(task_vars["inventory_hostname"], [{}, {"slot": "b"}])
         return {}
 """
 
@@ -61,16 +63,16 @@ def play(tmp_path: pathlib.Path) -> Play:
 def canary(hosts: t.Sequence[str], own_role: str = "team.api") -> dict[str, t.Any]:
     """The canary of an API with task files, on members that have just started their new release in slot b."""
     step = steps.MeasuredCanary(tier="api", role=own_role, prefix="api", step="canary", hook="gate", phase="after")
-    planned = tasks.round_of([turns.turn(model.CHORE, "api", hosts, [steps.Switch(tier="api"), step])])
+    planned = by_ansible.round_of([turns.turn(model.CHORE, "api", hosts, [steps.Switch(tier="api"), step])])
     role = {"name": "novacorrente.platform.rollout", "tasks_from": "canary.yml", "rolespec_validate": False}
-    given = {"rollout_do": {**tasks.item_of(step, "api"), "position": 2}, "rollout_planned": planned}
+    given = {"rollout_do": {**by_ansible.item_of(step, "api"), "position": 2}, "rollout_planned": planned}
     return {"block": [{"switched": {}}, {"ansible.builtin.include_role": role, "vars": given}]}
 
 
 def silenced(ends: bool) -> dict[str, t.Any]:
     """A turn that makes a silence, and maybe ends it."""
     made = turns.turn(model.CHORE, "api", ["app1"], [steps.Silence(tier="api", state="made")])
-    planned = tasks.round_of([made if ends else dataclasses.replace(made, always=[])])
+    planned = by_ansible.round_of([made if ends else dataclasses.replace(made, always=[])])
     role = {"name": "novacorrente.platform.rollout", "tasks_from": "turn.yml", "rolespec_validate": False}
     return {"ansible.builtin.include_role": role, "vars": {"rollout_planned": planned}}
 

@@ -7,12 +7,12 @@ from unittest import mock
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import display
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.playbook import DetailedDisplay
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.flows import Progress
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MEMBER, REVERT, Task, Turn
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.playbook_display import DetailedDisplay
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.requests import Progress
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MEMBER, REVERT, HostStep, Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding
 from corrente import builds, summary
 from corrente.direct import defects, ending
@@ -88,9 +88,9 @@ def shown_by(kind, back_to="", staged=None, **of_turn):
     shown = kind(controller, run, 0, "")
     shown.show_status = mock.Mock()
     for step in taken:
-        shown.progress(Progress(Task(turn, "a", step)))
+        shown.progress(Progress(HostStep(turn, "a", step)))
         shown.waits([Call("app_gate", {"tier": "web"}, host="a")] if step.step == "canary" else [])
-        shown.progress(Progress(Task(turn, "a", step), {"notes": ["None failed."] if step.step == "canary" else []}))
+        shown.progress(Progress(HostStep(turn, "a", step), {"notes": ["None failed."] if step.step == "canary" else []}))
     lines = [call.args[0].partition("] ")[2] for call in controller.echo.call_args_list]
     statuses = list(dict.fromkeys(call.args[0] for call in shown.show_status.call_args_list))
     return lines, statuses, [event["step"] for event in shown.events if event["event"] == "begin"]

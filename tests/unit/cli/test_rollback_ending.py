@@ -9,7 +9,7 @@ from simulated_hosts import World
 from simulation import Attempt, catalog_of
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.deployments import Deployments
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
 from corrente import installation
 from corrente.commands import rollback
 from corrente.direct import rollback as direct

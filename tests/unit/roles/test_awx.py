@@ -35,9 +35,9 @@ NOT_FOR_JOBS = {"awx", "escrow", "images", "init", "lab", "remove", "rotate_secr
 READ_ELSEWHERE = {
     **dict.fromkeys([*SURVEYS["test_release"], *SURVEYS["preview"]], ("plugins/action/app_copy.py", "app_copy:")),
     "platform_restart": ("roles/rollout/tasks/stage.yml", "tasks_from: stage.yml"),
-    "rollout_policy": ("plugins/plugin_utils/_rollout/calls.py", "tasks/phase.yml"),
-    "rollout_forced_because": ("plugins/plugin_utils/_rollout/calls.py", "tasks/phase.yml"),
-    "deploy_overwrite": ("plugins/plugin_utils/_rollout/inputs.py", "rollout_deploys: true"),
+    "rollout_policy": ("plugins/plugin_utils/_rollout/steps/calls.py", "tasks/phase.yml"),
+    "rollout_forced_because": ("plugins/plugin_utils/_rollout/steps/calls.py", "tasks/phase.yml"),
+    "deploy_overwrite": ("plugins/plugin_utils/_rollout/inventory/inputs.py", "rollout_deploys: true"),
     "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "rollback_to": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
     "rollback_point": ("plugins/action/recovery_point.py", "tasks/roll_back_data.yml"),

@@ -13,7 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.one_host_settings import superseded
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import load_roles, read_yaml
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 
 STORES = ("postgresql", "mongodb", "redis", "neo4j", "minio")
 NODES = ["node1", "node2", "node3"]

@@ -15,10 +15,10 @@ from templates import LOADER, SECRETS, inventory
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import hooks, steps
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.inputs import Inputs
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import hooks, steps
 
 PASSWORDS = (
     "backup_postgresql_password",

@@ -8,7 +8,7 @@ from templates import REPOSITORY, inventory, render
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe_tree
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 
 
 def release(nodes, **changes):

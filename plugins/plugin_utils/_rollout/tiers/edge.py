@@ -8,10 +8,10 @@ import shlex
 from ....module_utils._gate.contract import AFTER, BEFORE, FINAL, PREFLIGHT
 from ....module_utils._release.model import NEW
 from ..._catalog.probes import is_new
-from .. import steps
-from ..answers import Answer, GateAnswer
-from ..calls import Call
+from ..calls.answers import Answer, GateAnswer
 from ..model import Values
+from ..steps import steps
+from ..steps.calls import Call
 from .member import Calls, Hook, Member, gate_options
 
 # The fact with the paths of the applications that have answered through a member before its turn.
@@ -61,7 +61,7 @@ def leader(member: Member) -> Calls:
 
 def gate(member: Member) -> Calls:
     """Its own page says nothing of what the edge passes on. So what has answered before a turn must answer after."""
-    step, options = member.task.step, gate_options(member, "http_gate")
+    step, options = member.at.step, gate_options(member, "http_gate")
     assert isinstance(step, steps.Asking)
     # Before the last reload, another member may answer at the virtual address with the certificate that is replaced.
     # The only member gets a new virtual address only in its turn.
@@ -166,7 +166,7 @@ def undrain(member: Member) -> Calls:
 
 def introduce_new(member: Member) -> Calls:
     """The holder of the address tells only the members that it knows. A new one would take the address too."""
-    step, run = member.task.step, member.context.run
+    step, run = member.at.step, member.context.run
     states = {host: run.staged(member.tier, host).get("state") for host in run.catalog[member.tier]["hosts"]}
     is_due = isinstance(step, steps.Migrate) and step.migrate == "expand" and NEW in states.values()
     if not is_due or not shares_address(member):
@@ -182,7 +182,7 @@ def introduce_new(member: Member) -> Calls:
 
 def without_routes(member: Member) -> Calls:
     """Stages the release without the routes of new applications, unless one moves from another application."""
-    step = member.task.step
+    step = member.at.step
     assert isinstance(step, steps.Restage)
     file = f"{member.value('__edge_root')}/current/config/nginx/routes.json"
     served = Answer((yield Call(command=shlex.join(["cat", file]), reads=True)))

@@ -7,9 +7,9 @@ import dataclasses
 import typing as t
 
 from ....module_utils._gate.contract import BEFORE
-from .. import calls, results, steps
-from ..calls import CONTROLLER, Call
-from ..model import Task, Values
+from ..model import HostStep, Values
+from ..steps import calls, results, steps
+from ..steps.calls import CONTROLLER, Call
 
 # Gives calls, takes their answers, and returns the result of its step.
 Calls = t.Generator[Call, Values, Values]
@@ -19,16 +19,16 @@ Calls = t.Generator[Call, Values, Values]
 class Member:
     """The member that a step is about."""
 
-    task: Task
+    at: HostStep
     context: calls.Context
 
     @property
     def host(self) -> str:
-        return self.task.host
+        return self.at.host
 
     @property
     def tier(self) -> str:
-        return self.task.step.tier
+        return self.at.step.tier
 
     @property
     def root(self) -> str:
@@ -44,10 +44,10 @@ class Member:
 
     def call(self, module: str, arguments: Values, host: str = "") -> Call:
         """The arguments may have secrets."""
-        return Call(module, arguments, host=host, dry=self.task.step.dry, secret=True)
+        return Call(module, arguments, host=host, dry=self.at.step.dry, secret=True)
 
     def make(self, *made: Call) -> Calls:
-        return results.perform(self.task, made)
+        return results.perform(self.at, made)
 
 
 Hook = t.Callable[[Member], Calls]
@@ -55,10 +55,10 @@ Hook = t.Callable[[Member], Calls]
 
 def gate_options(member: Member, module: str) -> dict[str, t.Any]:
     """Before a leader stops, its gate asks whether another member could take over."""
-    step = member.task.step
+    step = member.at.step
     hands_over = isinstance(step, steps.Asking) and step.phase == BEFORE
     own = member.options("gate", module, platform_gate_hand_over=hands_over)
-    return {**calls.question(member.task, member.context), **own}
+    return {**calls.question(member.at, member.context), **own}
 
 
 def gate(module: str, on_controller: bool = False) -> Hook:

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from .. import steps
 from ..model import Values
+from ..steps import steps
 from .member import Calls, Hook, Member, configure, gate
 
 # Clients keep their connections for hours. An open request has this long, and closing an idle connection costs nothing.
@@ -24,7 +24,7 @@ def drain(member: Member) -> Calls:
 
 def undrain(member: Member) -> Calls:
     """A member that is lost does not come up, and must not keep the rollout from its end."""
-    step = member.task.step
+    step = member.at.step
     is_hurried = isinstance(step, steps.Undrain) and step.hurried
     return at_edges(member, {"state": "ready", "wait_up": False} if is_hurried else {"state": "ready"})
 

@@ -6,7 +6,7 @@ from .member import Calls, Hook, Member, configure, gate_options
 
 
 def gate(member: Member) -> Calls:
-    arguments = {**gate_options(member, "mongodb_gate"), "changed_before": list(member.task.turn.seen)}
+    arguments = {**gate_options(member, "mongodb_gate"), "changed_before": list(member.at.turn.seen)}
     return member.make(member.call("mongodb_gate", arguments))
 
 

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ....module_utils._release.model import NEW
 from ..._catalog.probes import is_new
-from ..answers import Answer
-from ..calls import CONTROLLER
-from ..state import Run
+from ..calls.answers import Answer
+from ..run.state import Run
+from ..steps.calls import CONTROLLER
 from .member import Calls, Hook, Member, configure, gate_options
 
 

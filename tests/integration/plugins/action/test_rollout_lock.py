@@ -16,8 +16,8 @@ import typing as t
 import pytest
 from plays import HERE, run_playbook, start_playbook, write_files
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import holder
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.holder import is_gone, machine, started
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock.holder import is_gone, machine, started
 
 LOCK = "journal/lock.json"
 HOLD = """

@@ -6,10 +6,12 @@ from plays import HERE, NOWHERE, run_playbook, write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model, release, steps, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tasks import round_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import release, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns.by_ansible import round_of
 
 pytestmark = pytest.mark.servers
 

@@ -9,7 +9,7 @@ import time
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import majority
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import majority
 
 HOSTS = "abc"
 SIDES = ["".join(side) for count in range(4) for side in itertools.combinations(HOSTS, count)]

@@ -10,7 +10,7 @@ import pytest
 from backup_program import NOW, code, part, settings_in
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import with_data
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import with_data
 from ansible_collections.novacorrente.platform.programs.backup import attempts, jobs, restore, shared_state
 from ansible_collections.novacorrente.platform.programs.backup_base import ledger, peers, standby
 from ansible_collections.novacorrente.platform.programs.backup_base.order import Snapshot

@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds, stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import teardown
 from ansible_collections.novacorrente.platform.programs.volumes.agent.host import Host
 from ansible_collections.novacorrente.platform.programs.volumes.sets import Place, destinations, selected
 

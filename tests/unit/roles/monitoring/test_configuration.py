@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import dashboards, silences
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import measured_canary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import measured_canary
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import problems
 
 GROUPS = {"prometheus": ["ops1", "ops2"], "edge": ["app1"], "api": ["app1"], "mongodb": ["data1", "data2"], "neo4j": ["data1"]}

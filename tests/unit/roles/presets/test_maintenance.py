@@ -3,7 +3,7 @@
 
 from owner_system import prod
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import maintenance
 
 
 def test_the_worker_finishes_its_job_before_any_gate_is_asked(tmp_path):

@@ -15,7 +15,7 @@ from templates import evaluate, render
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import misfits, records, spec, tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import descriptor, probes, routing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import dashboards
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import watched_routes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory import watched_routes
 
 PASSWORD = "password of the probe"
 SESSION = {

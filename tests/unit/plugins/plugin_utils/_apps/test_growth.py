@@ -8,10 +8,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import growth
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, model, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import turns
 
 ONE = {name: ["a"] for name in ("all", "app", "edge", "postgresql", "minio", "backup", "registry")}
 THREE = {**ONE, **dict.fromkeys(("all", "app", "postgresql"), ["a", "b", "c"])}

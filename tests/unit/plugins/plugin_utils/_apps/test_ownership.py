@@ -15,7 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import probe_plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import watched_routes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory import watched_routes
 
 GROUPS = {name: ["a"] for name in ("all", "app", "edge", "redis", "postgresql", "mongodb", "minio")} | {"far": ["b"]}
 USES = {"postgresql": {}, "mongodb": {}, "s3": {}, "redis": {}}

@@ -7,7 +7,7 @@ import subprocess
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx import revisions
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inputs import Inputs
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.inputs import Inputs
 
 
 class Run:

@@ -8,7 +8,7 @@ import pytest
 from applications import GROUPS, catalog_with
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import teardown
 
 
 def chain(names, **keys_of_the_last):

@@ -6,8 +6,8 @@ from unittest import mock
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.answers import ProgramAnswer
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProgramAnswer
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
 from corrente.errors import Failure
 from corrente.layout import Host
 from corrente.remote import VIEW, Remote

@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.proble
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews, recipe
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import release_tests
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import release_tests
 from ansible_collections.novacorrente.platform.programs.copies import recipe as on_host
 
 PROVIDERS = services.providers_of(unplaced(own_sources()))

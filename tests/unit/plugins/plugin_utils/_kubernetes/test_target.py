@@ -13,7 +13,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import certificates, firewall, monitoring, routing
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import release, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import release, turns
 
 NODES = ["192.0.2.1", "192.0.2.2"]
 WEB = {"port": 8000, "routes": ["/"], "uses": {"redis": {}}}

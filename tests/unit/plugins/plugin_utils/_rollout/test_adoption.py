@@ -5,8 +5,8 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, Host, Member
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import intent
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.adoption import adopted
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import intent
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired.adoption import adopted
 
 
 def member(sets, current="", runs=True):

@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members, plan
 
 CHANGED = {"redis_release": {"state": "changed", "release": "new", "current": "old"}}
 CASES = {

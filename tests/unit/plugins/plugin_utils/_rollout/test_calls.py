@@ -9,15 +9,10 @@ import simulation
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import DESCRIPTOR, complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
-    calls,
-    model,
-    results,
-    steps,
-    tasks,
-    turns,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Task, Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import HostStep, Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, results, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, turns
 
 SWITCHED = {"switch": {"slot": "b", "begun": 17}}
 OLD = [{"set": "s1", "release": "old"}]
@@ -40,7 +35,7 @@ def platform_of(name="three hosts", staged=STAGED, **keys):
 
 def task_of(step, kind=model.MEMBER):
     step = dataclasses.replace(step, tier="web")
-    return Task(Turn(kind, "web", ["a"], [step]), "a", step, SWITCHED)
+    return HostStep(Turn(kind, "web", ["a"], [step]), "a", step, SWITCHED)
 
 
 @pytest.mark.parametrize(
@@ -111,8 +106,8 @@ def test_a_slot_that_does_not_run_is_passed_over_without_an_error():
 
 @pytest.mark.parametrize(("verdict", "drains"), [("fail", 2), ("unknown", 0)])
 def test_a_canary_beside_the_old_release_is_drained_only_after_a_failure(verdict, drains):
-    task = task_of(steps.LocalCanary(step="canary", phase="after"))
-    made = results.perform(task, calls.of(task, platform_of()))
+    at = task_of(steps.LocalCanary(step="canary", phase="after"))
+    made = results.perform(at, calls.of(at, platform_of()))
     gate = next(made)
     assert [gate.arguments[name] for name in ("beside_seconds", "min_healthy_time", "healthy_deadline")] == [
         60,
@@ -140,7 +135,7 @@ def test_tasks_get_the_rest_of_a_turn_from_the_results_so_far():
     turn = Turn.from_dict(turn.as_dict())
 
     def titles(*earlier):
-        return [item["title"].partition(": ")[2] for item in tasks.items_of(turn, "a", earlier, turn.who, False)]
+        return [item["title"].partition(": ")[2] for item in by_ansible.items_of(turn, "a", earlier, turn.who, False)]
 
     assert titles() == ["renew the lock", "switch", "local_canary", "drain", "retire", "undrain", "record the outcome"]
     failed = ({}, {"slot": "b"}, {"failed": True})

@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import checkout
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import checkout
 
 APPS, LOCK = "inventories/prod/apps.yml", "inventories/prod/group_vars/all/images.lock.yml"
 SECONDS = itertools.count(int(time.time()) + 86400)

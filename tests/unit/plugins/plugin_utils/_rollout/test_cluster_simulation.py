@@ -12,11 +12,12 @@ from simulation import FAULTS, Attempt
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import AFTER, BEFORE
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import hooks, release, steps, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import CONTROLLER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import outside_turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import hooks, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import CONTROLLER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tiers import neo4j
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tiers.member import Member
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import release, turns
 
 MAIN_FAULTS = ("fail", "hang", "kill after")
 ONE_AT_A_TIME = [tier for tier in HOSTS if tier != "minio"]
@@ -106,8 +107,8 @@ def test_the_gate_of_neo4j_reads_no_outbox_that_nobody_follows_yet(monkeypatch, 
     platform = ClusterPlatform("neo4j", cluster_simulation.catalog_of("neo4j"), "new")
     platform.run.record.rollout["plan"] = {"tiers": {new: {"new": ["a"], "members": {"a": {}}}}}
     monkeypatch.setattr(neo4j, "gate_options", lambda _member, _module: {"outbox": {"uri": "mongodb://a"}})
-    task = outside_turns(steps.Gate(tier="neo4j", phase=AFTER), "a")
-    call = next(neo4j.gate(Member(task, platform.context("a"))))
+    at = outside_turns(steps.Gate(tier="neo4j", phase=AFTER), "a")
+    call = next(neo4j.gate(Member(at, platform.context("a"))))
     assert (call.host, "outbox" in call.arguments) == (CONTROLLER, reads_outbox)
 
 

@@ -6,11 +6,11 @@ import types
 import pytest
 from applications import surveyed
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_work import DataWork
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.flows import Together
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reconciler import Reconciler
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.requests import Together
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired.reconciler import Reconciler
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_work import DataWork
 
 APPS = {
     "shop": {"image": "r/shop:1", "kubernetes": "prod", "port": 8000, "uses": ["mongodb"]},
@@ -20,19 +20,19 @@ APPS = {
 GROUPS = {"app": ["a"], "mongodb": ["d"], "ops": ["o"]}
 
 
-def calls_of(flow):
-    for asked in flow_with_answers(flow):
+def calls_of(generator):
+    for asked in flow_with_answers(generator):
         if isinstance(asked, Together):
-            yield from (call for each in asked.flows for call in calls_of(each))
+            yield from (call for each in asked.generators for call in calls_of(each))
         else:
             yield asked
 
 
-def flow_with_answers(flow):
+def flow_with_answers(generator):
     answer = None
     while True:
         try:
-            yield flow.send(answer)
+            yield generator.send(answer)
         except StopIteration:
             return
         answer = {}

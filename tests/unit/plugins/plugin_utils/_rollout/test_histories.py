@@ -9,8 +9,10 @@ from history_runs import Fault
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.singletons import TAKEOVER_SECONDS
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import intent, restarts, with_data
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_work import DataWork
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import intent
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import with_data
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_work import DataWork
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import restarts
 from ansible_collections.novacorrente.platform.programs.watch.fence import Fence
 
 SEEDS = range(320)
@@ -113,11 +115,11 @@ def a_catch_up_is_a_release(patch):
 
 
 def the_graph_is_rebuilt_after_the_gates(patch):
-    def flow(self):
+    def generator(self):
         rebuilding = [self.engine.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
         yield from self.engine.proceed([self.first_stage, self.start, *rebuilding, self.open])
 
-    patch.setattr(DataWork, "flow", flow)
+    patch.setattr(DataWork, "flow", generator)
     patch.setattr(restarts, "waits_for_rebuild", lambda _run, _name, _host: False)
 
 

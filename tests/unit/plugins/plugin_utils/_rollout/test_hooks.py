@@ -6,7 +6,7 @@ from hook_calls import context_of, in_order, take
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import hooks, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import hooks, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tiers import neo4j
 
 HELD, FREE, ERROR = {"stdout": "2: eth0 inet 192.0.2.10/32\n"}, {"stdout": ""}, {"failed": True, "msg": "No."}

@@ -10,8 +10,9 @@ from simulation import Attempt, catalog_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import lock_hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, plan, roll_call, rollback
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.adoption import adopted
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired.adoption import adopted
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import roll_call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members, plan, rollback
 
 KNOWN = {"stdout": "Welcome\n" + json.dumps({"lock_hosts": ["a", "b", "c"], "addresses": {"c": "192.0.2.3"}})}
 OFF = {"lost": True, "stderr": "ssh: connect to host 192.0.2.3 port 22: No route to host"}

@@ -6,8 +6,8 @@ from simulated_hosts import World
 from simulation import Attempt, Platform, catalog_of
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.checkout import JOB
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock.checkout import JOB
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members
 
 
 class Limited(Platform):

@@ -8,7 +8,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import add_known_good
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import rollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import rollback
 
 KEPT = [{"set": f"2026010{number}T000000-aaa{number}", "release": f"r{number}"} for number in (4, 3, 2, 1)]
 IMAGES = {f"r{number}": [f"r:5000/web:v{min(number, 3)}@sha256:{number}", "r:5000/proxy:9"] for number in (4, 3, 2, 1)}

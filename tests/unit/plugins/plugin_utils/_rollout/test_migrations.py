@@ -7,10 +7,12 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, model, outcome, release, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import DONE, WHOLE, Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import DONE, WHOLE, Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import outcome, release, turns
 
 CHANGED = {"state": "changed", "release": "new", "current": "old", "proven": [{"release": "old"}], "starts_first": True}
 NEW = {"state": "new", "release": "new", "current": ""}

@@ -7,10 +7,11 @@ import pytest
 from applications import surveyed
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import members, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run, concerned
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, concerned
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import turns
 
 
 def rounds(apps, in_parallel=True):

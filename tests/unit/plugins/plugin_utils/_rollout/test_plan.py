@@ -12,7 +12,7 @@ from role_tiers import SOURCES
 from ansible_collections.novacorrente.platform.plugins.filter.rollout import rollback_set, rollout_members, rollout_plan
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container, Seen, Wanted, compare, serving
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}
 WITH_API = unplaced(SOURCES)

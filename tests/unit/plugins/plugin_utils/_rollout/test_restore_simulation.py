@@ -6,12 +6,13 @@ from simulated_hosts import Broken
 from simulated_restore import HALF, LIVE, RESTORED, Attempt, World, entry_of, with_every_fault
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import operations, with_data
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_rollback import DataRollback
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.data_work import DataWork
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import operations
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired.reconciler import Reconciler
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.reconciler import Reconciler
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.restore import Restore
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import with_data
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_rollback import DataRollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_work import DataWork
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.restore import Restore
 
 ONE_STORE, TWO_STORES = {"tier": "mongodb"}, {"tier": "mongodb,redis"}
 RUNS = {"two stores": ("restore", TWO_STORES), "rollback": ("roll_back", {}), "one store": ("restore", ONE_STORE)}
@@ -142,11 +143,11 @@ def test_the_arguments_of_the_backup_program(given, expected):
 
 
 def returning(value):
-    def flow(*_arguments, **_options):
+    def generator(*_arguments, **_options):
         yield from ()
         return value
 
-    return flow
+    return generator
 
 
 def closing_at_once(engine, _outlived):

@@ -8,17 +8,12 @@ import simulation
 from simulated_hosts import CRASHES, ERRS, FAIL, UNMIGRATED, UNREADY, Broken, Member
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import (
-    aftermath,
-    calls,
-    engine,
-    release,
-    results,
-    steps,
-    turns,
-    updating,
-)
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import engine
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import updating
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import aftermath
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, results, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import release, turns
 
 ROLLBACK = ""
 KILLS = ("kill", "kill after", "hang")
@@ -184,7 +179,7 @@ def rolling_back_for_lost_hosts(decide):
     [
         (release, "member_steps", without(steps.Drain), "stopped while it got requests"),
         (release, "member_steps", without(steps.Lock), "without a check of the lock"),
-        (calls, "old_slot", lambda task, _run: task.switched.get("slot", "a"), "stopped while it got requests"),
+        (calls, "old_slot", lambda at, _run: at.switched.get("slot", "a"), "stopped while it got requests"),
         (release, "after_failure", without_undrain(release.after_failure), "no server left|left a drain"),
         (release, "after_failure", rolling_back_for_lost_hosts(release.after_failure), "lost host has caused"),
         (turns, "migration", lambda *_given, **_fields: [], "before its migration"),

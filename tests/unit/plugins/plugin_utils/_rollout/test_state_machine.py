@@ -9,13 +9,15 @@ import pytest
 from role_tiers import SOURCES
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import maintenance, members, model, outcome, release, rollback, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import steps as kinds
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Turn
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.outcome import Failure
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.plan import plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import PROBE, Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import maintenance, members, rollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import PROBE, Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps as kinds
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import outcome, release, turns
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns.outcome import Failure
 
 # An application: its group is not its name, and it shares its role.
 SHOP = Source("my-shop", "any.role", "", {"order": 50, "group": "app", "update": {"canary": True}}, ("gate", "canary", "migrate"), "app_my_shop")

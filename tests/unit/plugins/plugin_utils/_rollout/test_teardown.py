@@ -9,7 +9,7 @@ from applications import surveyed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.stores import backups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import teardown
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import teardown
 
 GROUPS = {"edge": ["a"], "api": ["a"], "ops": ["c"], **dict.fromkeys(["mongodb", "redis", "neo4j", "minio"], ["b"])}
 CATALOG = surveyed(GROUPS)[0]

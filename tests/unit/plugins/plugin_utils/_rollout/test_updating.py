@@ -3,9 +3,9 @@
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import updating
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import updating
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
 
 IMAGES = {"web": ["haproxy"], "blog": ["haproxy"], "edge": ["haproxy", "nginx|frontend"], "redis": ["redis"]}
 WEB = {"name": "web", "apps": ["web"], "followers": [], "image": "shop@new", "replaces": ["old"]}

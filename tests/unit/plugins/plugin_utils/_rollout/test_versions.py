@@ -14,7 +14,7 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FORCED, STRICT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.refusals import unsupported
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.refusals import unsupported
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[5]
 TIERS = {path.parts[-3]: complete(yaml.safe_load(path.read_text(encoding="utf-8"))) for path in REPOSITORY.glob("roles/*/meta/tier.yml")}

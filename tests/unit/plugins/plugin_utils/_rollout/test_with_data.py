@@ -6,9 +6,11 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, Desired
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import sharing
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import adoption, points, with_data
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import adoption
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import with_data
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import points
 
 GROUP = {"apps": ["web"], "data": {"postgresql": ["web"]}}
 

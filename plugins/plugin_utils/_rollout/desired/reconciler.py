@@ -1,0 +1,224 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The flows that read and write the record of what should run, and compare it with the hosts.
+
+intent.py and operations.py decide what is written. Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+import typing as t
+
+from ....module_utils._desired import reconcile
+from ....module_utils._desired.model import CLOSING, OPENING, STARTING, Desired, Host
+from ..._base.playbook_options import names_in
+from ..calls.answers import Answer, LockAnswer
+from ..calls.requests import Calls, Together
+from ..model import Values
+from ..run.state import DONE, LOST, REBUILT, RECORD, Run
+from ..steps import calls
+from ..steps.calls import Call
+from ..turns.parallel import Turns
+from . import intent, operations
+
+# A recovery holds applications on purpose until its end.
+HOLDING = (reconcile.FINISH, reconcile.RESUME, reconcile.OPEN)
+
+
+@dataclasses.dataclass
+class Reconciler:
+    """``hosts`` are all that the run can ask."""
+
+    run: Run
+    hosts: t.Sequence[str]
+    context: t.Callable[[str], calls.Context]
+    warnings: list[str]
+
+    @property
+    def variables(self) -> Values:
+        return self.context(self.hosts[0]).variables
+
+    @property
+    def is_limited(self) -> bool:
+        """Whether --limit leaves out a host, or the run goes on without one that could not be staged."""
+        hosts = {host for entry in self.run.catalog.values() for host in entry["hosts"]}
+        return bool((hosts - set(self.hosts) | self.run.silent()) - set(self.run.off))
+
+    def command(self, words: t.Sequence[str]) -> str:
+        """Returns a command of `corrente` for this inventory."""
+        environment = str(self.variables.get("inventory_dir") or "").rpartition("/")[2]
+        return shlex.join(["corrente", *(["-e", environment] if environment else []), *words])
+
+    # The hosts
+
+    def tell(self, host: str, dry: bool = False, **options: t.Any) -> Calls[Answer]:
+        """Gives one host the record, and returns what it has."""
+        apps = [name for name, entry in self.run.catalog.items() if intent.is_recorded(entry)]
+        arguments = {"desired": self.run.desired.as_dict(), "apps": apps, "host": host, **options}
+        arguments["root"] = self.context(host).variables["platform_root"]
+        call = Call("desired_state", arguments, host=host, dry=dry or self.run.dry)
+        answer = Answer((yield call))
+        # The driver connects again.
+        if answer.lost and host not in self.run.record.silent:
+            answer = Answer((yield call))
+        return answer
+
+    def observe(self, dry: bool = False, **options: t.Any) -> Calls[dict[str, Answer]]:
+        """Gives each host the record, and notes what it has. A host without an answer counts as unknown."""
+        record, answers = self.run.record, {}
+
+        def ask(host: str) -> Calls[None]:
+            answers[host] = yield from self.tell(host, dry, **options)
+
+        yield Together([ask(host) for host in self.hosts])
+        answered = [host for host in self.hosts if "observed" in answers[host].values]
+        record.observed = {host: Host.of(answers[host].values["observed"]) for host in answered}
+        return answers
+
+    def load(self, stored: Values, dry: bool = False) -> Calls[None]:
+        """``stored`` is the lock hosts' record. A host has a newer one if the lock hosts have changed since."""
+        record = self.run.record
+        record.desired, record.is_loaded = Desired.of(stored), True
+        answers = yield from self.observe(dry, histories=True)
+        copies = [Desired.of(answer.values["desired"]) for answer in answers.values() if "desired" in answer.values]
+        if copies:
+            record.desired = max(copies, key=lambda each: each.generation)
+            answers = yield from self.observe(dry, histories=True)
+        record.written = record.desired.copy()
+        for name, entry in self.run.catalog.items():
+            known = {host: answers[host].values["histories"].get(name) for host in record.observed}
+            histories = {host: known[host] for host in entry["hosts"] if known.get(host)}
+            if histories and intent.is_recorded(entry):
+                intent.learn(record.desired, name, record.observed, histories)
+
+    # Writing
+
+    def draft(self) -> Desired:
+        """Returns a copy of the record with the next generation."""
+        found = self.run.desired.copy()
+        found.generation = intent.next_generation(found, self.run.record.rollout["started"])
+        return found
+
+    def write(self, draft: Desired, **notes: t.Any) -> Calls[bool]:
+        """Stores a draft through the lock's majority. If that fails, nothing more is begun. Returns whether it is."""
+        record = self.run.record
+        if dataclasses.replace(draft, generation=record.written.generation) == record.written:
+            record.desired = record.written.copy()
+            if notes:
+                yield calls.lock(self.run, "renewed", **notes)
+            return True
+        for name, app in draft.apps.items():
+            if app != record.written.apps.get(name):
+                app.changed = draft.generation
+        call = calls.lock(self.run, "renewed", desired=draft.as_dict(), **notes)
+        answer = LockAnswer((yield call))
+        if answer.lost:
+            answer = LockAnswer((yield call))
+        if answer.held or self.run.dry:
+            record.desired, record.written = draft, draft.copy()
+            return True
+        cause = f"{call.host} cannot be reached. Run this again when it answers." if answer.lost else answer.message
+        record.problems.append(f"The record of what should run was not written: {cause}")
+        record.outcomes[RECORD, call.host] = LOST
+        return False
+
+    # A rollout
+
+    def announce(self, attempts: t.Collection[str], **notes: t.Any) -> Calls[None]:
+        """Records what the run is about to start. The applications among ``attempts`` may migrate their data."""
+        draft = self.draft()
+        intent.announce(draft, self.run)
+        for name in draft.apps.keys() & attempts:
+            draft.apps[name].attempt = draft.apps[name].attempt or self.run.record.rollout["run"]
+        if not self.run.back_to and not self.run.apart:
+            operations.resume(draft, names_in(self.variables.get("resume_apps")), self.run.catalog)
+        if not (yield from self.write(draft, **notes)):
+            self.run.record.announced = {}
+
+    def note_rebuilt(self) -> Calls[t.Sequence[Turns]]:
+        draft, outcomes = self.draft(), self.run.outcomes
+        for tier, stale in draft.stale.items():
+            stale[:] = [host for host in stale if outcomes.get((tier + REBUILT, host)) != DONE]
+        if draft.stale != self.run.desired.stale:
+            draft.stale = {tier: stale for tier, stale in draft.stale.items() if stale}
+            yield from self.write(draft)
+        return []
+
+    def commit(self) -> Calls[bool]:
+        """Records the sets that have passed. Returns whether the record has them."""
+        if not self.run.record.announced:
+            return True
+        draft = self.draft()
+        intent.commit(draft, self.run, self.context(self.hosts[0]).origin)
+        return (yield from self.write(draft))
+
+    def open_site(self, only_own: bool = False, resumed: t.Iterable[str] = ()) -> Calls[None]:
+        """Ends the holds of the operations whose data are whole, and any hold of the ``resumed``."""
+        draft, name = self.draft(), self.run.record.rollout["run"]
+        ending = [each for each in draft.operations if each.phase in (CLOSING, STARTING)]
+        ending = [each for each in ending if each.run == name or not only_own]
+        # Before the record forgets it: a killed run must not take the undo with it.
+        if lines := [line for each in ending for line in each.report]:
+            yield Call("say", {"lines": lines, "plain": True})
+        for each in ending:
+            each.phase, each.report = OPENING, []
+        names = sorted(set(resumed) - set(draft.held))
+        if (ending or names) and (yield from self.write(draft)):
+            yield from self.observe(resumed=names)
+
+    # The end
+
+    def conclude(self) -> Calls[None]:
+        """Checks the hosts that answer, and makes the run fail if anything is left to do there."""
+        record = self.run.record
+        if record.checked is None or self.run.dry or RECORD in {subject for subject, _host in record.outcomes}:
+            return
+        answers = yield from self.observe()
+        # Another run has taken over.
+        if any("desired" in answer.values for answer in answers.values()):
+            return
+        draft = self.draft()
+        for name in draft.apps.keys() & record.checked:
+            if record.observed.keys() & self.run.catalog[name]["hosts"]:
+                intent.drop_unused(draft.apps[name], name, record.observed)
+        operations.drop_ended(draft, record.observed)
+        if record.deploys_all and self.run.succeeded() and not self.is_limited:
+            intent.place(draft, self.run, record.observed)
+        if dataclasses.replace(draft, generation=record.written.generation) != record.written:
+            if not (yield from self.write(draft)):
+                return
+            answers = yield from self.observe()
+        for host, answer in answers.items():
+            if answer.is_error:
+                record.problems.append(f"What runs on {host} could not be checked: {answer.message}")
+            elif answer.lost:
+                self.warnings.append(f"{host} cannot be reached, so what runs there was not checked.")
+        placed = {name: entry["hosts"] for name, entry in self.run.catalog.items()}
+        self.report(reconcile.with_inventory(record.desired, record.observed, placed))
+
+    def report(self, actions: t.Sequence[reconcile.Action]) -> None:
+        """A stopped member of an application that the run is not about may have been stopped on purpose.
+
+        One that has left the inventory is removed only by a deployment of all tiers, and only a deployment moves a
+        singleton. These are warnings.
+        """
+        record, left = self.run.record, []
+        for action in actions:
+            is_idle = action.kind == reconcile.START and not action.is_fenced
+            if action.kind in HOLDING and self.variables.get("__recovery_holds"):
+                continue
+            if self.is_limited and action.kind == reconcile.UNIFY and not action.host:
+                self.warnings.append(f"{action.name} has two releases until its other hosts are deployed too.")
+            elif action.kind == reconcile.MOVE:
+                # Its host may only be outside --limit.
+                self.warnings += [] if self.is_limited else reconcile.in_words([action], self.command)
+            elif action.kind == reconcile.REMOVE or (is_idle and action.name not in (record.checked or ())):
+                self.warnings += reconcile.sentences([action])
+            else:
+                left.append(action)
+        if left:
+            record.advice = [list(words) for words in reconcile.advice(left)]
+            record.problems += reconcile.in_words(left, self.command)

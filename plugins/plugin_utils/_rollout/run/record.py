@@ -1,0 +1,169 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What has happened in the running rollout. It is one file in the run's directory, to which the tasks add lines.
+
+A killed run needs none of it: the next one plans from what the hosts run.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import typing as t
+
+from ....module_utils._base.tree import read_file
+from ....module_utils._desired.model import Desired, Host, as_json
+from ..._backup.sharing import Group
+from ..._base.inventory import run_directory
+from ..._host.fingerprints import Unchanged
+from .place import Place
+
+# The fields that an event replaces.
+REPLACED = ("rollout", "prober", "probes_early", "locked", "relatives", "orders", "former", "narrowed")
+# The fields whose keys are pairs.
+PAIRED = ("begun", "outcomes", "gates", "logs", "kept")
+
+
+@dataclasses.dataclass
+class Record:
+    # The variable `rollout`, with the plan once there is one.
+    rollout: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    # By subject and host: when a turn began that has not ended.
+    begun: dict[tuple[str, str], float] = dataclasses.field(default_factory=dict)
+    # By subject and host.
+    outcomes: dict[tuple[str, str], str] = dataclasses.field(default_factory=dict)
+    # The last answer of each gate that was called without a task file, by tier and host.
+    gates: dict[tuple[str, str], dict[str, t.Any]] = dataclasses.field(default_factory=dict)
+    # By tier and host, the last lines that a member has logged before its first failure.
+    logs: dict[tuple[str, str], list[str]] = dataclasses.field(default_factory=dict)
+    # By application, what the plan says about the test of its release.
+    tests: dict[str, dict[str, str]] = dataclasses.field(default_factory=dict)
+    problems: list[str] = dataclasses.field(default_factory=list)
+    notes: list[str] = dataclasses.field(default_factory=list)
+    times: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
+    # Hosts that an optional call did not reach. Each further try would cost the connection's timeout.
+    silent: list[str] = dataclasses.field(default_factory=list)
+    # The host in whose name the probe has to run, by the plan, and that in whose name it runs.
+    watcher: str = ""
+    prober: str = ""
+    # Whether it has started before the set-up of the hosts.
+    probes_early: bool = False
+    # When the lock was taken.
+    locked: float = 0.0
+    unchanged: Unchanged = dataclasses.field(default_factory=Unchanged)
+    # The tiers that the engine has staged in a playbook, so that their roles need not run.
+    staged: list[str] = dataclasses.field(default_factory=list)
+    # The groups of applications that are one release, and the `order` that each application states.
+    relatives: list[list[str]] = dataclasses.field(default_factory=list)
+    orders: dict[str, int] = dataclasses.field(default_factory=dict)
+    # By application, those that share its data.
+    sharing: dict[str, Group] = dataclasses.field(default_factory=dict)
+    # By host, the list of data without an owner that it has to get.
+    former: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    narrowed: bool = False
+    # The answer of checkout.admit.
+    admitted: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    # By tier and host, the images of the releases that are left after the last known good one was recorded.
+    kept: dict[tuple[str, str], dict[str, list[str]] | None] = dataclasses.field(default_factory=dict)
+    # By host, the facts that the engine has found. They come before those of Ansible.
+    facts: dict[str, dict[str, t.Any]] = dataclasses.field(default_factory=dict)
+    place: Place = dataclasses.field(default_factory=Place)
+    # The record of what should run, as this run knows it and as the lock hosts have it, and what the hosts last had.
+    is_loaded: bool = False
+    desired: Desired = dataclasses.field(default_factory=Desired)
+    written: Desired = dataclasses.field(default_factory=Desired)
+    observed: dict[str, Host] = dataclasses.field(default_factory=dict)
+    # By application, the name of the set that this run has announced.
+    announced: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The applications that have got a recovery point, and those whose migration it has begun.
+    pointed: list[str] = dataclasses.field(default_factory=list)
+    migrated: list[str] = dataclasses.field(default_factory=list)
+    # The applications that have to run at the end. None for a run that ends without a check of the hosts.
+    checked: list[str] | None = None
+    # Whether it is a deployment of all tiers, which removes what the inventory no longer has.
+    deploys_all: bool = False
+    # The commands that fix what the check has found, each as the words after `corrente`.
+    advice: list[list[str]] = dataclasses.field(default_factory=list)
+    # What a restore or a rollback with data returns to its playbook.
+    result: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+
+    def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
+        for name in REPLACED:
+            setattr(self, name, event.get(name, getattr(self, name)))
+        if "facts" in event:
+            self.facts.setdefault(host, {}).update(event["facts"])
+        self.sharing.update(event.get("sharing", {}))
+        self.admitted.update(event.get("admitted", {}))
+        for tier, images in event.get("kept", {}).items():
+            self.kept[tier, host] = images
+        self.tests.update(event.get("tests", {}))
+        if "unchanged" in event:
+            self.unchanged = Unchanged(**event["unchanged"])
+        for tier, lines in event.get("logs", {}).items():
+            self.logs.setdefault((tier, host), lines)
+        if "begins" in event:
+            subject, began = event["begins"]
+            self.begun[subject, host] = began
+        if "ends" in event:
+            self.begun.pop((event["ends"], host), None)
+        for subject, outcome in event.get("outcomes", {}).items():
+            self.outcomes[subject, host] = outcome
+        for tier, answer in event.get("gates", {}).items():
+            self.gates[tier, host] = answer
+        for name in ("problems", "notes", "times", "silent", "pointed", "migrated"):
+            getattr(self, name).extend(event.get(name, ()))
+
+    def as_dict(self) -> dict[str, t.Any]:
+        found = {**vars(self), "unchanged": vars(self.unchanged), "place": self.place.as_dict()}
+        found.update(desired=self.desired.as_dict(), written=self.written.as_dict())
+        found["observed"] = {host: as_json(seen) for host, seen in self.observed.items()}
+        return {**found, **{name: list(getattr(self, name).items()) for name in PAIRED}}
+
+    @classmethod
+    def from_dict(cls, given: t.Mapping[str, t.Any]) -> Record:
+        found = {**given, "unchanged": Unchanged(**given["unchanged"]), "place": Place.from_dict(given["place"])}
+        found.update(desired=Desired.of(given["desired"]), written=Desired.of(given["written"]))
+        found["observed"] = {host: Host.of(seen) for host, seen in given["observed"].items()}
+        for name in PAIRED:
+            found[name] = {tuple(pair): value for pair, value in given[name]}
+        return cls(**found)
+
+
+def path() -> str:
+    return os.path.join(run_directory(), "rollout.jsonl")
+
+
+def read() -> Record:
+    found = Record()
+    # What follows the last line break is still being written.
+    for line in (read_file(path()) or b"").split(b"\n")[:-1]:
+        host, event = json.loads(line)
+        if "whole" in event:
+            found = Record.from_dict(event["whole"])
+        else:
+            found.apply(host, event)
+    return found
+
+
+def add(host: str, **event: t.Any) -> None:
+    """One write, so that the lines of hosts that work at the same time do not mix."""
+    with open(path(), "ab", buffering=0) as stream:
+        line = json.dumps([host, event]).encode() + b"\n"
+        if stream.write(line) != len(line):
+            raise OSError(f"{path()} could not be written in full.")
+
+
+def save(whole: Record) -> None:
+    """After a phase of the engine, when no other task is running."""
+    clear()
+    add("", whole=whole.as_dict())
+
+
+def clear() -> None:
+    """A playbook may have several rollouts."""
+    with open(path(), "wb"):
+        pass

@@ -1,0 +1,273 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run has come to so far, from its record and the facts of its hosts.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._desired import reconcile
+from ....module_utils._desired.model import Desired
+from ..._catalog.catalog import Catalog, Groups, managed_hosts, rolled
+from ..._catalog.probes import is_new
+from ..model import Entry, Plan, Staged, Values
+from ..planning.members import OUTSIDE, SILENT
+from .record import Record
+
+# How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
+# member could not go yet. The last two say nothing against the release, so they stop the rollout and roll nothing back.
+DONE, BACK, FAILED, LOST, UNCLEAR = "done", "back", "failed", "lost", "unclear"
+# Outcomes are kept by subject: a tier for its member on the host, a tier with this ending for its cluster, or one of the names below.
+WHOLE = " as a whole"
+HOST, PROBE, RECORD = "the host", "the probe", "the record"
+# Ends the subject of the migration that comes before a tier's members.
+EXPANSION = ", before its members"
+# End the subjects of the turns in restarts.py.
+REBUILT, FILLED, RESTARTED, STOPPED = ", rebuild", ", refill", ", restart", ", stop"
+
+
+def tier_of(subject: str) -> str:
+    return subject.removesuffix(WHOLE).removesuffix(EXPANSION)
+
+
+def selected(catalog: Catalog, name: str = "") -> Catalog:
+    """The tiers that a run is about: one with its parts, or all that have releases."""
+    return {tier: entry for tier, entry in rolled(catalog).items() if name in ("", tier, entry.get("part_of"))}
+
+
+def concerned(catalog: Catalog, groups: Groups, name: str = "") -> list[str]:
+    """The hosts that a run connects to. For one application they are its own, and the edge's where that has routes to it."""
+    tiers, managed = list(selected(catalog, name).values()), managed_hosts(catalog, groups)
+    if not name or not tiers or any(entry["kind"] != "application" for entry in tiers):
+        return managed
+    tiers += [entry for entry in catalog.values() if entry["kind"] == "edge" and any(each["routes"] for each in tiers)]
+    return [host for host in managed if any(host in entry["hosts"] for entry in tiers)]
+
+
+@dataclasses.dataclass
+class Run:
+    """``facts`` has the variables of all hosts. ``dry`` is a run that changes nothing.
+
+    With ``apart`` a failure concerns its own tier only. The run goes on without the hosts that are ``off``.
+    """
+
+    catalog: t.Mapping[str, Entry]
+    facts: t.Mapping[str, Values]
+    record: Record
+    apart: bool = False
+    dry: bool = False
+    off: t.Sequence[str] = ()
+
+    @property
+    def plan(self) -> Plan:
+        empty = Plan(changes=0, refused=[], left=[], tiers={}, text="", table=[])
+        return t.cast(Plan, self.record.rollout.get("plan", empty))
+
+    @property
+    def back_to(self) -> str:
+        """The release set that rollback.yml leads to."""
+        return str(self.record.rollout.get("back_to", ""))
+
+    @property
+    def back_sets(self) -> t.Mapping[str, str]:
+        """By tier, the set that the rollback leads to."""
+        return t.cast(t.Mapping[str, str], self.record.rollout.get("back_sets", {}))
+
+    @property
+    def desired(self) -> Desired:
+        return self.record.desired
+
+    @property
+    def outcomes(self) -> dict[tuple[str, str], str]:
+        """By subject and host. A turn that was begun and never ended has lost its host."""
+        return {**self.record.outcomes, **dict.fromkeys(self.abandoned, LOST)}
+
+    @property
+    def abandoned(self) -> list[tuple[str, str]]:
+        return list(self.record.begun)
+
+    def silent(self) -> set[str]:
+        """The hosts that are off, and those of members that did not answer while they were staged."""
+        found = set(self.off)
+        for planned in self.plan["tiers"].values():
+            found.update(host for host, member in planned["members"].items() if member["state"] == SILENT)
+        return found
+
+    def added(self, fact: str) -> list[str]:
+        """The sentences that playbooks and hooks have added to a fact of any host."""
+        found: list[str] = []
+        for facts in self.facts.values():
+            found += facts.get(fact) or ()
+        return found
+
+    def staged(self, tier: str, host: str) -> Staged:
+        return t.cast(Staged, self.facts[host].get(f"{self.catalog[tier]['prefix']}_release") or {})
+
+    def hosted(self, host: str) -> list[Entry]:
+        return [entry for entry in self.catalog.values() if host in entry["hosts"]]
+
+    def present(self, tier: str) -> list[str]:
+        return [host for host in self.catalog[tier]["hosts"] if host not in self.off]
+
+    def left_behind(self, tier: str) -> list[str]:
+        """The members that stay stopped during a rollback, because they lack its release."""
+        members = {host: self.staged(tier, host) for host in self.present(tier)} if self.back_to else {}
+        return [host for host, told in members.items() if told.get("state") == OUTSIDE]
+
+    def answering(self, tier: str) -> list[str]:
+        return [host for host, member in self.plan["tiers"][tier]["members"].items() if member["state"] not in (SILENT, OUTSIDE)]
+
+    def is_limited(self, tier: str) -> bool:
+        """Whether members of the tier stay as they are, because of --limit or because their host is off."""
+        return any(member["state"] == OUTSIDE for member in self.plan["tiers"][tier]["members"].values())
+
+    def ends(self, tier: str = "") -> set[str]:
+        """The outcomes that count for a tier, or all of them."""
+        alone = tier and (self.apart or tier in self.restaged)
+        own = (tier, tier + WHOLE, tier + EXPANSION, PROBE, RECORD)
+        return {outcome for (subject, _host), outcome in self.outcomes.items() if not alone or subject in own}
+
+    @property
+    def new_applications(self) -> list[str]:
+        return [tier for tier, planned in self.plan["tiers"].items() if self.catalog[tier]["kind"] == "application" and is_new(planned)]
+
+    def held_up(self) -> list[str]:
+        """The edge, if only new applications have failed and its other changes do not depend on the run's other tiers."""
+        failed = {tier_of(subject) for (subject, _host), outcome in self.outcomes.items() if outcome != DONE}
+        if self.apart or self.dry or not failed or not failed <= set(self.new_applications):
+            return []
+        found = []
+        for tier, planned in self.plan["tiers"].items():
+            entry = self.catalog[tier]
+            if entry["backend"] and (planned["new"] or planned["roll"]) and tier not in self.new_applications:
+                # It keeps its old release, which may need its old routes.
+                return []
+            if entry["remote"] and not entry["backend"] and tier in self.new_applications:
+                # It may be moving to a gateway, and the edge has to keep its routes to the old place.
+                return []
+            if "without_routes" in entry["hooks"] and planned["roll"] and not planned["new"]:
+                found.append(tier)
+        return found
+
+    @property
+    def restaged(self) -> list[str]:
+        """The tiers whose members have all been staged again by the hook without_routes. Only their own failures stop them."""
+        tiers = [tier for tier, planned in self.plan["tiers"].items() if planned["roll"] and "without_routes" in self.catalog[tier]["hooks"]]
+        return [tier for tier in tiers if all(self.facts[host].get("rollout_restaged") for host in self.plan["tiers"][tier]["roll"])]
+
+    def stopped(self, tier: str = "") -> bool:
+        """Whether nothing more may be begun."""
+        return bool(self.plan["refused"] or self.ends(tier) - {DONE})
+
+    def rolls_back(self, tier: str = "") -> bool:
+        return bool(self.ends(tier) & {BACK, FAILED}) or self.lacks_migration(tier)
+
+    def relatives(self, tier: str) -> list[str]:
+        """The other applications that are one release with this one."""
+        return [name for group in self.record.relatives if tier in group for name in group if name != tier]
+
+    def lacks_migration(self, tier: str) -> bool:
+        """Whether the migration of a relative has failed. This one has come first only if `order` says so."""
+        failed = {subject for (subject, _host), outcome in self.outcomes.items() if outcome == UNCLEAR}
+        return any(name + EXPANSION in failed for name in self.relatives(tier))
+
+    def problems(self) -> list[str]:
+        """Everything that makes the run fail."""
+        told = [*self.added("rollout_problems"), *self.record.problems]
+        lost = [f"{name.removesuffix(EXPANSION)}: {host} cannot be reached any more." for name, host in self.abandoned]
+        return list(dict.fromkeys([*told, *lost, *self.plan["refused"], *self.plan["left"], *self.not_applied()]))
+
+    def not_applied(self) -> list[str]:
+        """The planned changes whose turn never came, since the run had stopped."""
+        if self.apart or self.dry or not self.ends() - {DONE}:
+            return []
+        found, begun = [], {tier_of(subject) for subject, _host in self.outcomes}
+        for tier, planned in self.plan["tiers"].items():
+            hosts = [*planned["new"], *planned["roll"]]
+            if tier in self.restaged:
+                unrouted = ", ".join(name for name in self.new_applications if self.catalog[name]["routes"])
+                found += [f"Not applied: the routes of {unrouted}. A new application gets its routes in a run that succeeds."] if unrouted else []
+            elif hosts and tier not in begun and HOST not in begun:
+                changes = "; ".join(dict.fromkeys(planned["members"][host]["why"] or planned["members"][host]["state"] for host in hosts))
+                found.append(f"Not applied: {tier} on {', '.join(hosts)}. {self.why_left(tier)}\n{changes}")
+        return found
+
+    def why_left(self, tier: str) -> str:
+        if tier in self.held_up():
+            names = ", ".join(self.new_applications)
+            return f"Without the routes of {names} it could drop a route that works now. Fix the new application or remove its entry, and run site.yml again."
+        return "The run stopped before its turn."
+
+    def notes(self) -> list[str]:
+        """What steps have to say that is no problem, such as the evidence of a canary."""
+        return [*self.record.notes, *self.added("rollout_notes")]
+
+    def succeeded(self) -> bool:
+        return not self.stopped() and not self.problems()
+
+    def passed(self, host: str) -> list[str]:
+        """The tiers whose release on a host becomes the last known good one. A lost host says nothing against what passed before."""
+        good = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if subject.endswith(WHOLE) and outcome == DONE}
+        younger = self.facts[host].get("rollout_younger") or ()
+        kept = [tier for tier in self.plan["tiers"] if not self.rolls_back(tier if tier in self.restaged else "")]
+        kept = [tier for tier in kept if not self.lacks_migration(tier)]
+        return [tier for tier in kept if tier in good and host in self.answering(tier) and tier not in younger]
+
+    def has_passed(self, tier: str) -> bool:
+        """Whether a tier's members have passed their final gate, or have needed no turn."""
+        if any(tier_of(subject) == tier for subject, _host in self.outcomes):
+            return any(tier in self.passed(host) for host in self.answering(tier))
+        planned = self.plan["tiers"][tier]
+        return not (planned["new"] or planned["roll"] or self.stopped(tier))
+
+    def held(self, resumed: t.Collection[str]) -> list[str]:
+        """Returns the applications that have to stay stopped, unless they are ``resumed``."""
+        marked = {*self.desired.held, *(name for host in self.record.observed.values() for name in host.unrecorded)}
+        return [name for name in self.catalog if name in marked and name not in resumed and "all" not in resumed]
+
+    def out_of_line(self) -> set[str]:
+        """Returns the applications that a deployment has to look at, even if the inventory has not changed."""
+        apps, hosts = self.desired.apps, self.record.observed
+        found = {name for name, app in apps.items() if app.coming or reconcile.of_members(name, app, hosts)}
+        for host, seen in hosts.items():
+            members = {name: member for name, member in seen.members.items() if name in apps}
+            found |= {name for name in members if reconcile.fenced_releases(apps[name], host, members[name])}
+        return found - set(self.held(())) - set(self.record.unchanged.alone)
+
+    def good_set(self, tier: str) -> str:
+        """Returns the name under which a member records the release that has passed."""
+        return self.record.announced.get(tier) or self.back_sets.get(tier) or self.back_to or self.record.rollout["run"]
+
+    def witnesses(self) -> list[str]:
+        """Hosts whose journals belong in the report: the members that changed, and the edge, which drains them."""
+        changed = [host for planned in self.plan["tiers"].values() for host in (*planned["new"], *planned["roll"])]
+        return list(dict.fromkeys(changed + [host for entry in self.catalog.values() if entry["kind"] == "edge" for host in entry["hosts"]]))
+
+    def verdict(self) -> dict[str, t.Any]:
+        """What heads the report: the outcome, the first line of each cause, and what was to change."""
+        ends, back = self.ends(), bool(self.back_to)
+        if self.succeeded():
+            title = "Rolled back as asked" if back else "Succeeded"
+        else:
+            title = "Failed, and not all of it was rolled back" if FAILED in ends else "Failed and rolled back" if BACK in ends else "Stopped before its end"
+        changes = [line for line in self.plan["text"].splitlines() if not line.startswith(" ")] + self.notes()
+        return {"title": title, "good": self.succeeded(), "causes": [problem.partition("\n")[0] for problem in self.problems()], "changes": changes}
+
+    def ending(self, report: Values) -> dict[str, t.Any]:
+        """What people are notified of. `report` is the probe's."""
+        findings = [*self.problems(), *report.get("exceeded", ())]
+        asked_back = bool(self.back_to) and not findings
+        blind = [f"Not measured from the beginning: {title}" for title in report.get("blind", ())]
+        # The first line of each finding: the others come from logs, and may hold what is not for everybody.
+        lines = [finding.partition("\n")[0] for finding in findings] or [self.plan["text"], *self.notes(), *blind, *report.get("noticed", ())]
+        return {
+            "findings": findings,
+            "event": "rolled_back" if BACK in self.ends() or asked_back else "failed" if findings else "succeeded",
+            "text": "\n".join(lines),
+            "notifies": bool(findings or self.plan["changes"]),
+        }

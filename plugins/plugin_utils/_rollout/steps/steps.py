@@ -1,0 +1,312 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The kinds of steps. release.py and turns.py put them in order, and calls.py says what each one calls.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._gate.contract import AFTER
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Step:
+    """Task files read it as `rollout_do`."""
+
+    # Its name in titles, and that of the hook which a tier needs for it.
+    name: t.ClassVar[str] = ""
+    # What it does, for people. A step without it is too short to be shown.
+    activity: t.ClassVar[str] = ""
+
+    tier: str = ""
+    role: str = ""
+    prefix: str = ""
+    # Its name in timelines and in a playbook's log, and the variable rollout_step.
+    step: str = ""
+    # The task file of the role that takes it. Without one, the engine makes the calls itself.
+    hook: str = ""
+    dry: bool = False
+    # A lost host leaves the run in a vital step, and does not fail an unchecked one.
+    vital: bool = False
+    unchecked: bool = False
+
+    def doing(self) -> str:
+        return self.activity
+
+    def format(self, host: str) -> str:
+        """For the status line. Empty if the step is not shown."""
+        place = " on ".join(filter(None, [self.tier, host]))
+        return f"{place}: {self.doing()}" if self.doing() and not self.dry else ""
+
+    def as_dict(self) -> dict[str, t.Any]:
+        """Without the fields that are not set."""
+        found: dict[str, t.Any] = {"do": type(self).__name__, "tier": "", "step": ""}
+        for name, value in vars(self).items():
+            if value:
+                found[name] = value
+        return found
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Begin(Step):
+    name = "begin"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Lock(Begin):
+    """Begins a turn, unless the run has lost the platform's lock."""
+
+    name = "renew the lock"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Switch(Step):
+    """Starts a release. The ``state`` is active or reverted. A ``recorded`` release has run before."""
+
+    name = "switch"
+    state: str = "active"
+    recorded: bool = False
+    # Containers from before this run are recreated.
+    restarts: bool = False
+
+    def doing(self) -> str:
+        return "starting the earlier release" if self.recorded else "starting the release"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Asking(Step):
+    """A step that may ask a gate: its ``phase``, the event that a start must follow, and the version to come."""
+
+    phase: str = ""
+    since: str = ""
+    version: str = ""
+    # One healthy answer is enough.
+    once: bool = False
+    # A gate before a member's turn has to pass for as long as a gate after it.
+    lasting: bool = False
+    reloads: bool = False
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Gate(Asking):
+    name = "gate"
+
+    def doing(self) -> str:
+        if self.activity:
+            return self.activity
+        return "waiting until it is healthy" if self.phase == AFTER else "checking that the cluster is ready"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Canary(Gate):
+    """Compares the member with those that still have the old release."""
+
+    name = "canary"
+    activity = "comparing the new release with the old one"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class MeasuredCanary(Canary):
+    """For a tier without a canary of its own: Prometheus compares, or else the tier's gate watches."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class LocalCanary(Gate):
+    """Compares the new release with the old one beside it. It is the gate too."""
+
+    name = "local_canary"
+    activity = "comparing the new release with the old one"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SmokeTest(Asking):
+    name = "trial"
+    activity = "running the smoke test"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Drain(Asking):
+    """Takes the load from ``slot``, by default from the old one or the whole member."""
+
+    name = "drain"
+    activity = "letting open requests finish"
+    slot: str = ""
+    whole: bool = False
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Undrain(Step):
+    """Gives both slots their load back. With ``old_only`` only ``slot``, by default the old one."""
+
+    name = "undrain"
+    activity = "returning it to service"
+    slot: str = ""
+    old_only: bool = False
+    # It does not wait until the member is up.
+    hurried: bool = False
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Retire(Step):
+    """Stops the old release."""
+
+    name = "retire"
+    activity = "stopping the old release"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Stop(Step):
+    """Stops a member that lacks the release that should run."""
+
+    name = "stop"
+    activity = "stopping it, because it lacks the release"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Restored(Step):
+    """Updates a tier for restored data. One whose data follow from them is emptied."""
+
+    name = "restored"
+    activity = "updating it for the restored data"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Refilled(Step):
+    """Waits until an emptied member has its data again."""
+
+    name = "refilled"
+    activity = "rebuilding its data"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AfterRestore(Step):
+    name = "after_restore"
+    activity = "running after_restore"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class RecoveryPoint(Step):
+    name = "recovery point"
+    activity = "making a recovery point"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Migrate(Step):
+    """``migrate`` is the phase: plan, expand or migrate."""
+
+    name = "migrate"
+    migrate: str
+
+    @property
+    def key(self) -> str:
+        """The key of an application that has the phase's command."""
+        return {"plan": "before_rollback", "expand": "before_deploy", "migrate": "after_deploy"}[self.migrate]
+
+    def doing(self) -> str:
+        return f"running {self.key}"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AfterMigration(Step):
+    """Tells a ``service`` that the application has changed its schema."""
+
+    name = "client_migrated"
+    activity = "announcing the new schema"
+    service: str
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Configure(Step):
+    name = "settle"
+    activity = "configuring users and settings"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class ConfigureNew(Step):
+    name = "settle_new"
+    activity = "configuring the new members"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class FindLeader(Step):
+    name = "leader"
+    activity = "finding the leader"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Restage(Step):
+    """Stages a release again, without the routes of the applications ``unrouted``."""
+
+    name = "without_routes"
+    activity = "leaving out the routes of failed applications"
+    unrouted: t.Sequence[str] = ()
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Silence(Step):
+    """The ``state`` is made or expired. Without a tier it is about the whole host."""
+
+    name = "silence"
+    state: str
+    seconds: int = 0
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Backups(Step):
+    """The backups ``of`` some tiers are held or resumed. A ``hurried`` step does not wait for one that runs."""
+
+    name = "backups"
+    state: str
+    of: t.Sequence[str]
+    hurried: bool = False
+
+    def doing(self) -> str:
+        return "pausing backups" if self.state == "held" else ""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Work(Step):
+    """The maintenance of a host."""
+
+    name = "work"
+    activity = "maintaining the host"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class CheckPeers(Step):
+    """Fails if one of the ``peers`` cannot be reached."""
+
+    name = "check the other hosts"
+    activity = "checking the other hosts"
+    peers: t.Sequence[str]
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Diagnose(Step):
+    name = "diagnose"
+    activity = "collecting diagnostics"
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Report(Step):
+    """Adds ``problems`` to the run's."""
+
+    name = "record the problem"
+    problems: t.Sequence[str] = ()
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class End(Report):
+    name = "record the outcome"
+    outcome: str = ""
+
+
+def from_dict(given: t.Mapping[str, t.Any]) -> Step:
+    """The inverse of Step.as_dict. What a driver has added for its display is left out."""
+    kind: type[Step] = globals()[given["do"]]
+    return kind(**{field.name: given[field.name] for field in dataclasses.fields(kind) if field.name in given})

@@ -1,0 +1,96 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Lets Ansible's tasks drive a turn. Each task is a new process, so it gives the engine all earlier results again.
+
+Ansible has no `while`. So a host loops over the steps that follow if all goes well, and asks again after a failure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import typing as t
+
+from ....module_utils._base.tree import read_file
+from ..._base.inventory import run_directory
+from ..model import REVERT, HostStep, Turn, Values
+from ..steps import steps
+from ..steps.steps import Step
+from .parallel import Turns
+from .release import Taker
+
+
+def remaining(turn: Turn, host: str, results: t.Sequence[Values]) -> t.Iterator[HostStep]:
+    """The tasks after those that have had ``results``, if each of them succeeds."""
+    engine, position = Taker(turn, host).take(), 0
+    # pylint: disable-next=stop-iteration-return
+    at: HostStep | None = next(engine)
+    while at:
+        if position >= len(results):
+            yield at
+        try:
+            at = engine.send(results[position] if position < len(results) else {})
+        except StopIteration:
+            at = None
+        position += 1
+
+
+def file_of(step: Step) -> str:
+    """The task file of the role rollout that takes a step."""
+    if isinstance(step, steps.MeasuredCanary) and step.hook:
+        return "canary.yml"
+    if isinstance(step, steps.Work):
+        return "work.yml"
+    if step.hook:
+        return "hook.yml"
+    # Hooks can read the result of these as rollout_switched.
+    return "step.yml" if isinstance(step, (steps.Begin, steps.Switch)) else "call.yml"
+
+
+def item_of(step: Step, who: str) -> dict[str, t.Any]:
+    """The variable `rollout_do`. Its `title` is that of its task and of its event in AWX."""
+    name = step.name
+    if isinstance(step, steps.Gate) and name == steps.Gate.name:
+        name = step.step or f"gate {step.phase}"
+    found = {**step.as_dict(), "file": file_of(step), "title": f"{who}: {name}"}
+    # They may quote a log, and the engine has them anyway.
+    found.pop("problems", None)
+    return found
+
+
+def items_of(turn: Turn, host: str, results: t.Sequence[Values], who: str, shared: bool) -> list[Values]:
+    """The steps of a ``shared`` round name no tier: Ansible runs an include once only for hosts with equal items."""
+    found: list[Values] = []
+    for position, at in enumerate(remaining(turn, host, results), len(results)):
+        item = item_of(at.step, f"{turn.who}, rollback" if at.turn.way == REVERT else turn.who if results else who)
+        if shared and not results and item["tier"]:
+            del item["tier"], item["prefix"]
+        found.append({**item, "position": position, "back": at.turn.goes_back})
+    return found
+
+
+def round_of(together: Turns) -> Values:
+    """``turns`` has each host's own."""
+    own = {}
+    for turn in together:
+        own.update(dict.fromkeys(turn.hosts, turn.as_dict()))
+    return {"turns": own, "title": "; ".join(turn.who for turn in together), "shared": len(together) > 1}
+
+
+def path_of(host: str) -> str:
+    """The file with the results of the host's turn."""
+    return os.path.join(run_directory(), f"turn-{hashlib.sha256(host.encode()).hexdigest()[:16]}.json")
+
+
+def results_of(host: str) -> list[Values]:
+    return list(json.loads(read_file(path_of(host)) or b"[]"))
+
+
+def set_results(host: str, results: t.Sequence[Values]) -> None:
+    with open(f"{path_of(host)}.new", "w", encoding="utf-8") as stream:
+        json.dump(results, stream, default=str)
+    os.replace(stream.name, path_of(host))

@@ -1,0 +1,142 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When a rollout makes a recovery point, and what it asks of the backup host. Pure.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import shlex
+import typing as t
+
+from ....module_utils._base.points import Point
+from ....module_utils._release.model import CHANGED, NEW
+from ..._apps.tier import ROLE
+from ..._backup.sharing import in_words
+from ..calls.answers import ProgramAnswer
+from ..desired import intent
+from ..desired.adoption import images_of
+from ..model import CHORE, Turn, Values
+from ..run.state import Run
+from ..steps.steps import Lock, RecoveryPoint
+from .migrations import is_expansion
+from .parallel import Turns
+
+# Other turns go on if the lock host cannot be reached. A migration cannot be undone, so it needs an answer.
+LOCK = Lock(vital=True)
+
+
+def migrating_members(run: Run, tier: str) -> list[str]:
+    """Returns the members whose new release may need a migration. One that only catches up with the others does not."""
+    planned, app = run.plan["tiers"][tier], run.desired.apps.get(tier)
+    if run.catalog[tier]["role"] == ROLE and intent.is_catching_up(run, tier):
+        return []
+    found = []
+    for host in [*planned["new"], *planned["roll"]]:
+        staged = run.staged(tier, host)
+        # A rollback with data that was killed has left the newer release current, on data that lack its migration.
+        known = [staged.get("current"), *([app.current.releases.get(host)] if app and app.current else [])]
+        is_other = staged["state"] in (NEW, CHANGED) and any(staged.get("release") != each for each in known)
+        if is_other and not staged.get("only_scales"):
+            found.append(host)
+    return found
+
+
+def may_migrate(run: Run, name: str) -> bool:
+    """Any other image may migrate when it starts."""
+    has_command = bool({"migrate", "after_deploy"} & set(run.catalog[name]["hooks"]))
+    app = run.desired.apps.get(name)
+    for host in migrating_members(run, name):
+        staged = run.staged(name, host)
+        new, old = (images_of(staged, release) for release in (staged["release"], staged["current"]))
+        old = app.current.images if app and app.current else old
+        if has_command or not new or not old or new[0] != old[0]:
+            return True
+    return False
+
+
+def sets_of(run: Run, apps: t.Iterable[str]) -> dict[str, str]:
+    """Returns the set that should run, by application. One in a cluster has its own list."""
+    found = {}
+    for name in apps:
+        if name in run.desired.apps:
+            found[name] = run.desired.apps[name].set
+        else:
+            proven = [run.staged(name, host).get("proven") for host in run.present(name)]
+            found[name] = max((each[0]["set"] for each in proven if each), default="")
+    return {name: one for name, one in found.items() if one}
+
+
+def before_rollout(run: Run, app: str) -> Point:
+    """Returns the controller's part of the point that this run makes for an application."""
+    group, name = run.record.sharing[app], run.record.rollout.get("run", "")
+    attempts = [run.desired.apps[each].attempt for each in group["apps"] if each in run.desired.apps]
+    point = Point(name=name, apps=group["apps"], data=group["data"], sets=sets_of(run, group["apps"]), coming={})
+    if attempts:
+        point["first"] = min(filter(None, [name, *attempts]))
+    for each in point["sets"]:
+        point["coming"][each] = next((run.staged(each, host).get("release", "") for host in run.present(each)), "")
+    return point
+
+
+def attempting(run: Run) -> set[str]:
+    """Returns the applications that get a point. A first release has none."""
+    due = {app for app in run.record.sharing if app in run.plan["tiers"] and not (run.dry or run.back_to or run.apart)}
+    return {app for app in due if may_migrate(run, app) and sets_of(run, run.record.sharing[app]["apps"])}
+
+
+def with_points(run: Run, rounds: t.Iterable[Turns]) -> list[Turns]:
+    """Applications that share data get one point, before the first of them may migrate."""
+    due = attempting(run)
+    found = []
+    for together in rounds:
+        kept = []
+        for turn in together:
+            point = [LOCK, RecoveryPoint(tier=turn.tier)] if turn.tier in due else []
+            due -= set(run.record.sharing[turn.tier]["apps"] if point else ())
+            # In the migration's own turn, only its check of the lock comes between the two.
+            is_joined = is_expansion(turn)
+            if point and not is_joined:
+                found.append([Turn(CHORE, turn.tier, turn.hosts[:1], [*point, LOCK], subject=turn.tier)])
+            kept.append(dataclasses.replace(turn, steps=[*point, *turn.steps]) if is_joined else turn)
+        found.append(kept)
+    return found
+
+
+def command(do: str, **request: t.Any) -> str:
+    return shlex.join(["platform-backup", "point", f"--request={json.dumps({'do': do, **request})}"])
+
+
+def answer_in(result: Values) -> Values:
+    """What a program on the backup host has printed, or the `problem`. Over SSH, its errors are part of its output."""
+    if result.get("lost"):
+        return {"problem": "the backup host cannot be reached"}
+    last = (result.get("stdout", "").strip() or result.get("msg", "").strip()).rpartition("\n")[2]
+    try:
+        return dict(json.loads(last))
+    except ValueError:
+        # The shell does not find the program, or the program does not know the command.
+        is_old = last.endswith("not found") or ProgramAnswer(result).lacks_command
+        return {"problem": "the backup host needs a run of site.yml first" if is_old else last or "it gave no answer"}
+
+
+def fault_of(result: Values | None) -> str:
+    """Returns why no point was made. ``result`` is None without a backup host."""
+    point: Values = {"problem": "the inventory has no group backup"} if result is None else answer_in(result)
+    return point.get("problem") or "; ".join(point["problems"]) or ("" if point["data"] else "they have no backups")
+
+
+def note(app: str, result: Values | None) -> str:
+    """No failure stops the rollout."""
+    if cause := fault_of(result):
+        return f"Warning: {app} has no recovery point, so a rollback cannot bring back its data: {cause.rstrip('.')}."
+    point = answer_in(result or {})
+    made = f"{app}: recovery point {point['name']} of {in_words(point['data'])}"
+    if len(point["data"]) > 1 and (loose := [tier for tier in point.get("loose", ()) if tier in point["data"]]):
+        cause = "; ".join(point["notes"]) or "the copy has taken longer than backup_max_pause"
+        return f"{made}. It is not one moment for {', '.join(loose)}: {cause.rstrip('.')}."
+    return made

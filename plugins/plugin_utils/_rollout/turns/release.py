@@ -1,0 +1,220 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The release of one member, and what happens if it fails. Pure.
+
+`member_steps` has the order of the steps. `Taker` gives them out one at a time, takes each result, and decides what
+follows. engine.py goes through all turns of a rollout.
+
+Private to this collection.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ....module_utils._gate.contract import AFTER, BEFORE
+from ....module_utils._release.model import RELOAD
+from ..._apps.tier import ROLE
+from ..model import BACK, FORWARD, MEMBER, OLDER, REVERT, Entry, HostStep, Staged, Turn, Values
+from ..planning.members import host_of
+from ..run.state import FAILED, LOST, UNCLEAR
+from ..steps import steps
+from ..steps.steps import Step
+from . import outcome
+from .outcome import Decision, Failure
+
+# What a canary is compared with: the members that are still to come, or the old release beside it.
+PEERS, LOCAL = "peers", "local"
+# The steps of an application on hosts for which the engine makes the calls.
+CALLED = (steps.Gate, steps.Drain, steps.Undrain, steps.Migrate)
+
+Kind = t.TypeVar("Kind", bound=Step)
+Returned = t.TypeVar("Returned")
+# Gives tasks, and takes their results. One that has failed has the key `failed`.
+Tasks = t.Generator[HostStep, Values, Returned]
+
+
+def step(kind: type[Kind], entry: Entry, shown: str = "", **fields: t.Any) -> Kind:
+    return kind(tier=entry["name"], role=entry["role"], prefix=entry["prefix"], step=shown, **fields)
+
+
+def hook(kind: type[Step], entry: Entry, shown: str = "", **fields: t.Any) -> list[Step]:
+    """The step, or nothing if the tier does not have its hook."""
+    if kind.name not in entry["hooks"]:
+        return []
+    return [step(kind, entry, shown, hook=file_of(kind, entry), **fields)]
+
+
+def file_of(kind: type[Step], entry: Entry) -> str:
+    """The task file that takes a step. Empty if the engine makes the calls."""
+    is_called = kind.name in entry["calls"] or (entry["role"] == ROLE and issubclass(kind, CALLED))
+    return "" if is_called else kind.name
+
+
+def switch(entry: Entry, way: str, shown: str = "") -> Step:
+    """A tier that runs on no host has hooks for this and for `retire`."""
+    state, file = "reverted" if way == REVERT else "active", "switch" if entry["remote"] else ""
+    return step(steps.Switch, entry, shown, hook=file, state=state, recorded=way != FORWARD)
+
+
+def retire(entry: Entry) -> Step:
+    return step(steps.Retire, entry, "drain", hook="retire" if entry["remote"] else "")
+
+
+def member_steps(entry: Entry, staged: Staged, way: str, together: bool = False, canary: str = "") -> list[Step]:
+    """``canary`` is PEERS, LOCAL or empty. Members that restart ``together`` have nobody to hand their load to."""
+    reloads = staged["state"] == RELOAD
+    after = {"phase": AFTER, "since": "switch" if entry["gate"]["not_before"] else "", "reloads": reloads}
+    lock, start = steps.Lock(), switch(entry, way, "switch")
+    gate = hook(steps.Gate, entry, "gate after", **after) if not reloads or entry["update"]["check_reload"] else []
+    drain, undrain = hook(steps.Drain, entry, "drain", **after), hook(steps.Undrain, entry, "undrain")
+    watch = []
+    if way == FORWARD and canary == PEERS:
+        measured = step(steps.MeasuredCanary, entry, "canary", hook=file_of(steps.Gate, entry), **after)
+        watch = hook(steps.Canary, entry, "canary", **after) or [measured]
+    elif way == FORWARD and canary == LOCAL:
+        # It is the gate too, since visitors reach the new release as soon as it is ready.
+        gate = hook(steps.LocalCanary, entry, "canary", **after)
+
+    # After its own failure. What was drained before that serves again at once.
+    if way == REVERT:
+        return [lock, start, *undrain, *gate]
+
+    # Nothing stops, but the gate notes what has to work with the new configuration too.
+    if reloads:
+        differs = way == FORWARD and staged.get("release") != staged.get("current")
+        before = hook(steps.Gate, entry, "gate before", phase=BEFORE, reloads=True) if differs else []
+        return [lock, *before, start, *gate, *watch]
+
+    # Stop first: the cluster must be able to spare the member.
+    if not staged.get("starts_first"):
+        silence = step(steps.Silence, entry, state="made")
+        spare = [silence, *hook(steps.Gate, entry, "gate before", phase=BEFORE), *drain]
+        return [lock, *([] if together else spare), start, *gate, *watch, *undrain]
+
+    starting = [start]
+    # A killed run has left a release that serves in the slot which is needed now.
+    if way != BACK and entry["role"] == ROLE and (slot := staged.get("slot_to_drain")):
+        emptied = hook(steps.Drain, entry, slot=slot)
+        starting = [*emptied, start, *hook(steps.Undrain, entry, slot=slot, old_only=True)]
+
+    # A rollback: the bad release leaves the traffic as soon as the old one is healthy, and stops once that has lasted.
+    if way in (OLDER, BACK) and drain:
+        first_answer = hook(steps.Gate, entry, "first answer", **after, once=True)
+        return [lock, *starting, *first_answer, *drain, *gate, retire(entry), *undrain]
+
+    # Start first. The canary is watched with its full load, while the old release can still take over.
+    smoke_test = hook(steps.SmokeTest, entry, "gate after", **after) if way == FORWARD else []
+    if way == FORWARD and "smoke_test" in entry["hooks"]:
+        smoke_test = [step(steps.SmokeTest, entry, "gate after", hook="smoke_test" if entry["remote"] else "")]
+    return [lock, *starting, *gate, *smoke_test, *drain, *watch, retire(entry), *undrain]
+
+
+class Taker:
+    """Takes one host through a turn."""
+
+    def __init__(self, turn: Turn, host: str) -> None:
+        self.turn, self.host = turn, host
+        self.earlier: dict[str, Values] = {}
+
+    def do(self, step: Step) -> Tasks[Values]:
+        result = yield HostStep(self.turn, self.host, step, dict(self.earlier))
+        self.earlier[step.name] = result
+        return result
+
+    def take(self) -> Tasks[None]:
+        """The steps in their order, up to the first one that fails."""
+        planned = list(self.turn.steps)
+        if not planned or not isinstance(planned[0], steps.Begin):
+            planned.insert(0, steps.Begin())
+        for step in planned:
+            result = yield from self.do(step)
+            if result.get("failed"):
+                yield from self.recover(step, result)
+                return
+        yield from self.end(outcome.after_success(self.turn, self.host, self.earlier))
+        yield from self.clean_up()
+
+    def recover(self, failed: Step, result: Values) -> Tasks[None]:
+        """Decides what a failure means, leaves nothing drained, and reverts the member if its release is bad."""
+        switched = self.earlier.get(steps.Switch.name, {})
+        is_live = steps.Retire.name in self.earlier and not isinstance(failed, steps.Retire)
+        # A recovery point fails only by its check of the lock.
+        lock_lost = isinstance(failed, (steps.Lock, steps.RecoveryPoint))
+        failure = Failure(result, switched, bool(result.get("lost")), lock_lost, is_live=is_live)
+        if peers := outcome.suspects(self.turn, self.host, failure):
+            checked = yield from self.do(steps.CheckPeers(peers=peers))
+            failure = failure._replace(silent=checked.get("silent", ()))
+        decision = after_failure(self.turn, self.host, failure)
+        yield from self.end(decision)
+
+        # Before the rollback, which removes the failed containers and their logs. It goes on without diagnostics.
+        self.earlier[outcome.CAUSE] = failure.answers[0]
+        for step in decision.diagnose:
+            yield from self.do(step)
+
+        is_undrained = True
+        for step in decision.undrain:
+            result = yield from self.do(step)
+            if result.get("failed"):
+                is_undrained = False
+                yield from self.report(f"{step.tier} on {self.host} may still be drained", result)
+
+        # If the old release may be drained, the new one stays: it may be all that serves there.
+        if decision.revert and is_undrained and self.turn.revert:
+            # Its requests end before it is stopped. It is removed even if this fails.
+            for step in self.turn.withdraw if switched.get("slot") else ():
+                yield from self.do(dataclasses.replace(step, slot=switched["slot"]))
+            self.turn = self.turn.revert
+            self.earlier.pop(steps.Switch.name, None)
+            yield from self.take()
+        else:
+            yield from self.clean_up()
+
+    def end(self, decision: Decision) -> Tasks[None]:
+        yield from self.do(steps.End(outcome=decision.outcome, problems=list(decision.problems)))
+
+    def clean_up(self) -> Tasks[None]:
+        """What follows however the turn has ended."""
+        for step in self.turn.always:
+            result = yield from self.do(step)
+            if result.get("failed"):
+                yield from self.report(f"{self.turn.who}, {step.name}", result)
+
+    def report(self, what: str, result: Values) -> Tasks[None]:
+        yield from self.do(steps.Report(problems=[f"{what}: {Failure(result).cause}"]))
+
+
+def after_failure(turn: Turn, host: str, failure: Failure) -> Decision:
+    """Only a failure that speaks against the release leads to a rollback."""
+    if turn.kind != MEMBER:
+        return outcome.other_turn_failed(turn, host, failure)
+    who, member, reverts = f"{turn.tier} on {host}", turn.members[host], turn.way == REVERT
+
+    # A failed gate before the switch does not count against the new release, unless it names a member that has it.
+    blamed = any(host_of(each) in turn.seen and each.get("code") not in turn.unrelated for each in failure.reasons)
+    untouched = not (failure.switched or reverts or blamed)
+    if failure.unreachable or failure.silent:
+        ended = LOST
+    # Once the old release has stopped, only the undrain can fail. A member that is being reverted has failed before.
+    elif untouched or failure.is_live or (failure.inconclusive and not reverts):
+        ended = UNCLEAR
+    else:
+        ended = FAILED
+
+    problems = [f"{who}: {failure.cause}", *outcome.missed(failure)]
+    # A server that has started on the data has changed them. An older one may not open them.
+    stays = ended == FAILED and member.stays and failure.switched.get("release") == member.release
+    if stays and not turn.goes_back:
+        problems.append(f"{who} keeps its release: {member.stays}")
+    if untouched and ended == UNCLEAR and not turn.goes_back:
+        problems.append(f"{who} was not changed, and nothing is rolled back for it. Run again once it can go.")
+
+    # Of two releases beside each other, the old one has to serve before the new one goes.
+    # Without the lock, what is drained belongs to another rollout.
+    undrains = (ended != FAILED or turn.replaces) and not failure.lock_lost
+    diagnose = [] if ended == LOST else outcome.diagnoses(turn)
+    revert = ended == FAILED and not turn.goes_back and not stays
+    return Decision(ended, problems, diagnose, turn.undrain if undrains else [], revert)
