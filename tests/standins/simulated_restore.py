@@ -305,7 +305,7 @@ class Attempt:
 
     def play(self, work):
         if (yield from self.engine.open()):
-            yield from self.engine.conduct(work.generator)
+            yield from self.engine.conduct(work.sequence)
             yield from self.engine.close()
 
     def make(self, call):

@@ -119,7 +119,7 @@ def the_graph_is_rebuilt_after_the_gates(patch):
         rebuilding = [self.engine.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
         yield from self.engine.proceed([self.first_stage, self.start, *rebuilding, self.open])
 
-    patch.setattr(DataWork, "flow", generator)
+    patch.setattr(DataWork, "sequence", generator)
     patch.setattr(restarts, "waits_for_rebuild", lambda _run, _name, _host: False)
 
 
