@@ -16,8 +16,7 @@
     tls_completed_phase: none
 
 - name: Trust both CAs everywhere
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml
 
 - name: Switch issuing to the new CA
   import_playbook: internal/ca_phase.yml
@@ -25,8 +24,7 @@
     tls_completed_phase: trust
 
 - name: Hand out certificates of the new CA
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml
 
 - name: Remove the old CA once no server uses it
   import_playbook: internal/ca_phase.yml
@@ -34,8 +32,7 @@
     tls_completed_phase: leaves
 
 - name: Trust only the new CA everywhere
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml
 
 - name: Put the old CA's key aside
   import_playbook: internal/ca_phase.yml

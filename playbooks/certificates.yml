@@ -7,32 +7,23 @@
 #
 # The registry, Prometheus and the backup hosts get all inventory changes, including new passwords that their clients do not have yet.
 # So run `site.yml` immediately after you change a secret.
-- name: Take the lock and clean up after a run that died
-  import_playbook: internal/open.yml
-  vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
-
-- name: Issue certificates, and hand them to the registry and to monitoring
-  import_playbook: internal/hosts.yml
-  vars: &renewal {rollout_renews: true}
-
-# A tier that has to wait, as a single member does until somebody announces its restart, does not keep the others from their certificates.
-- name: Stage the certificates with all members
-  import_playbook: internal/prepare.yml
-  vars: *renewal
-
-- name: Hand their certificates to the members
-  import_playbook: internal/roll.yml
-  vars: *renewal
+# A tier that has to wait, as a single member does until somebody announces its restart, does not hold up the others.
+- name: Issue the certificates, and hand them to the members
+  import_playbook: internal/run.yml
+  vars:
+    rollout_sequence: renewal
+    rollout_renews: true
+    options_no_tier: this playbook is about all tiers, and rolling_update.yml updates one
 
 - name: Order the public certificates, and hand theirs to the backup hosts
-  import_playbook: internal/finish.yml
-  vars: {certificates_required: true}
+  import_playbook: internal/run.yml
+  vars: {rollout_sequence: services, rollout_goes_on: true, certificates_required: true}
 
 # They would expire while nobody looks.
 - name: Report the certificates that have to wait
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false
-  vars: *renewal
+  vars: {rollout_renews: true}
   tasks:
     - name: Report the certificates that have to wait
       ansible.builtin.set_fact:

@@ -23,7 +23,8 @@
   become: true
   vars_files: [mongodb_kernel.yml]
   vars: &maintenance
-    rollout_phase: maintain
+    rollout_sequence: maintenance
+    rollout_goes_on: true
     host_maintain_packages: "{{ maintenance_packages | default('none', true) }}"
     host_maintain_reboot: "{{ maintenance_reboot | default('') | string | lower or 'if_needed' }}"
   tasks:
@@ -46,8 +47,8 @@
 
 # The plan is that of a rollout in which every tier of such a host restarts.
 - name: Plan the work
-  import_playbook: internal/recall.yml
-  vars: {rollout_wants: restarts}
+  import_playbook: internal/run.yml
+  vars: {rollout_sequence: restarts, rollout_goes_on: true}
 
 - name: Put the hosts in order
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
@@ -75,7 +76,7 @@
       run_once: true
 
 - name: Take the hosts through their work
-  import_playbook: internal/conduct.yml
+  import_playbook: internal/run.yml
   vars: *maintenance
 
 - name: Report and release the lock

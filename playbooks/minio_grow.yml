@@ -29,7 +29,8 @@
   import_playbook: internal/open.yml
 
 - name: Prepare the new hosts while the node serves
-  import_playbook: internal/hosts.yml
+  import_playbook: internal/run.yml
+  vars: {rollout_sequence: set-up, rollout_goes_on: true}
 
 - name: Back up the single node and remove it
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
@@ -43,9 +44,6 @@
 
 - name: Report and release the lock
   import_playbook: internal/close.yml
-
-- name: End the run after a failure
-  import_playbook: internal/go_on.yml
 
 - name: Prepare the recovery
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

@@ -20,14 +20,14 @@
     - name: Connect them
       ansible.builtin.include_role: {name: novacorrente.platform.move, tasks_from: connect.yml, rolespec_validate: false}
 
-- name: Take the lock on the new server
-  import_playbook: internal/open.yml
-  vars: {options_whole: true, rollout_deploys: true, rollout_moves: true}
-
-- name: Provide certificates, the operating system, Docker, the registry and monitoring
-  import_playbook: internal/hosts.yml
-  vars: {registry_images: [], platform_fast_path: false}
-  when: not (__move_old.stdout | from_json).moved
+- name: Lock the new server, and set it up
+  import_playbook: internal/run.yml
+  vars:
+    rollout_sequence: move
+    rollout_moves: true
+    options_whole: true
+    registry_images: []
+    platform_fast_path: false
 
 - name: Move the platform
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
@@ -39,10 +39,6 @@
       ansible.builtin.meta: end_play
       when: (__move_old.stdout | from_json).moved
 
-    - name: Stop if the new server could not be set up
-      ansible.builtin.fail: {msg: "{{ lookup('novacorrente.platform.rollout', 'problems') }}"}
-      when: not lookup('novacorrente.platform.rollout', 'succeeded')
-
     - name: Prepare the new server
       ansible.builtin.include_role: {name: novacorrente.platform.move, tasks_from: prepare.yml, rolespec_validate: false}
 
@@ -50,5 +46,4 @@
       ansible.builtin.include_role: {name: novacorrente.platform.move, tasks_from: switch.yml, rolespec_validate: false}
 
 - name: Check the platform on its new server
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml

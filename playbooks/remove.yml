@@ -65,9 +65,6 @@
 - name: Report and release the lock
   import_playbook: internal/close.yml
 
-- name: End the run after a failure
-  import_playbook: internal/go_on.yml
-
 - name: Delete the data
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

@@ -69,15 +69,8 @@
 - name: Report and release the lock
   import_playbook: internal/close.yml
 
-- name: End the run after a failure
-  import_playbook: internal/go_on.yml
-
 - name: Converge the other hosts
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
-
-- name: End the run after a failed converge
-  import_playbook: internal/go_on.yml
+  import_playbook: internal/deploy.yml
 
 - name: Remove what is left on the host
   hosts: "{{ remove_host | default('nobody') }}"

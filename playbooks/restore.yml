@@ -28,38 +28,15 @@
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml
 
-- name: Check the inventory
-  import_playbook: internal/inventory.yml
-
-- name: Check what is asked for
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
-  gather_facts: false
-  tasks:
-    - name: Demand the confirmation
-      novacorrente.platform.restore_run: {do: confirm}
-
-- name: Take the lock of the platform
-  import_playbook: internal/open.yml
-  # A restore goes on when its controller dies.
-  vars: {options_whole: true, lock_heartbeat: 0}
-
-# plugins/plugin_utils/_rollout/sequences/restore.py has the sequence.
+# plugins/plugin_utils/_rollout/sequences/restore.py has the sequence. It goes on when its controller dies.
 - name: Restore
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  import_playbook: internal/run.yml
+  vars: {rollout_sequence: restore, options_whole: true, lock_heartbeat: 0}
+
+- name: Report the restore
+  hosts: all
   gather_facts: false
-  become: true
-  # The play would end the run with its last host, before the lock is released.
-  ignore_unreachable: true
-  vars_files: [backup.yml]
-  roles: [novacorrente.platform.platform]
   tasks:
-    - name: Read which data the applications have
-      ansible.builtin.setup:
-        gather_subset: ["!all", "!min", local]
-
-    - name: Check the backup, hold the applications, put the data into place, and start the applications
-      ansible.builtin.import_tasks: internal/tasks/restore_data.yml
-
     - name: Keep the backup program's answer for later plays
       ansible.builtin.set_fact: {restore_done: "{{ rollout.result }}"}
       run_once: true
@@ -69,6 +46,3 @@
         msg: "{{ restore_done.report }}"
       run_once: true
       when: restore_done.report | length > 0
-
-- name: Check the hosts, and release the lock of the platform
-  import_playbook: internal/close.yml

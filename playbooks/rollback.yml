@@ -16,22 +16,14 @@
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml
 
-- name: Take the lock and clean up after a run that died
-  import_playbook: internal/open.yml
-  vars: {rollout_only: &only "{{ rollback_tier | default(tier | default(''), true) }}"}
-
-- name: Plan the rollback
-  import_playbook: internal/recall.yml
-  vars: {rollout_wants: rollback, rollout_only: *only}
-
 - name: Roll the tiers back
-  import_playbook: internal/roll.yml
-
-- name: Report and release the lock
-  import_playbook: internal/close.yml
+  import_playbook: internal/run.yml
+  vars:
+    rollout_sequence: rollback
+    rollout_only: "{{ rollback_tier | default(tier | default(''), true) }}"
 
 - name: Remind the operator to correct the inventory
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') if lookup('novacorrente.platform.rollout', 'succeeded') else 'nobody' }}"
+  hosts: all
   gather_facts: false
   tasks:
     - name: Say what is left to do

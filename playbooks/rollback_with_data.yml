@@ -15,27 +15,12 @@
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml
 
-- name: Take the lock and clean up after a run that died
-  import_playbook: internal/open.yml
-  # A restore goes on when its controller dies.
-  vars: {options_whole: true, options_no_tier: name the application by rollback_app, lock_heartbeat: 0}
-
 # plugins/plugin_utils/_rollout/sequences/data_rollback.py has the sequence.
 - name: Return to the recovery point
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
-  gather_facts: false
-  become: true
-  # The play would end the run with its last host, before the lock is released.
-  ignore_unreachable: true
-  vars_files: [backup.yml]
-  roles: [novacorrente.platform.platform]
-  tasks:
-    - name: Read which data the applications have
-      ansible.builtin.setup:
-        gather_subset: ["!all", "!min", local]
-
-    - name: Check the point, hold the applications, return the data, and start the releases of that time
-      ansible.builtin.import_tasks: internal/tasks/roll_back_data.yml
-
-- name: Check the hosts, and release the lock
-  import_playbook: internal/close.yml
+  import_playbook: internal/run.yml
+  vars:
+    rollout_sequence: rollback with data
+    options_whole: true
+    options_no_tier: name the application by rollback_app
+    # A restore goes on when its controller dies.
+    lock_heartbeat: 0

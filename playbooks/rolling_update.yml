@@ -13,9 +13,9 @@
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml
 
-- name: Validate the inventory and the hosts
-  import_playbook: validate.yml
-  vars: {rollout_only: "{{ tier | default('') }}"}
-
-- name: Roll the tier
-  import_playbook: tier.yml
+- name: Validate, and roll the tier
+  import_playbook: internal/run.yml
+  vars:
+    rollout_sequence: rolling update
+    options_needed: [tier]
+    rollout_only: "{{ tier | default('') }}"

@@ -12,32 +12,28 @@
   vars: {rotation_step: begin}
 
 - name: Accept the new secrets
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml
 
 - name: Go to step 2
   import_playbook: internal/secret_step.yml
   vars: {rotation_step: next}
 
 - name: Use the new secrets
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml
 
 - name: Go to step 3
   import_playbook: internal/secret_step.yml
   vars: {rotation_step: next}
 
 - name: Refuse the old secrets
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml
 
 - name: Go to step 4
   import_playbook: internal/secret_step.yml
   vars: {rotation_step: next}
 
 - name: Remove the old logins
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+  import_playbook: internal/deploy.yml
 
 - name: End the rotation
   import_playbook: internal/secret_step.yml

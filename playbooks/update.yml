@@ -83,11 +83,8 @@
       delegate_to: "{{ lock_keeper }}"
       run_once: true
 
-- name: Leave out the rollout if there is no update
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'end without update') }}"
-  gather_facts: false
-  tasks: []
-
-- name: Roll it out
-  import_playbook: site.yml
-  vars: {__site_makes_nothing: true, __site_in_full: true, __needs_all_hosts: true}
+- name: Roll it out, if there is an update
+  import_playbook: internal/deploy.yml
+  vars:
+    rollout_hosts: >-
+      {{ 'all' if (hostvars | default({})).values() | selectattr('__update', 'defined') | list else 'nobody' }}

@@ -13,7 +13,6 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import (
     LOCK_FILE,
     STORE,
@@ -25,7 +24,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from corrente import images, playbooks, summary
 from corrente.direct import lock
 from corrente.direct.children import Children
-from corrente.direct.roll_call import find_hosts_off
 from corrente.inventory import Inventory
 
 
@@ -39,15 +37,12 @@ def lost_images(children: Children) -> list[str]:
         layout = inventory.project.directory / STORE / layout_name(name, entry["digest"])
         if is_local(entry["source"]) and "pushed_to" not in entry and not layout.is_dir():
             absent[name] = f"{name}/_manifests/revisions/{entry['digest'].replace(':', '/')}/link"
-    if not absent or not inventory.groups.get("registry"):
+    if not absent or not inventory.groups.get("registry") or children.obstacle:
         return []
     host = hosts_off.acting(inventory.groups["registry"])[0]
     folder = f"{inventory.value('registry_directory', host=host, role='registry')}/docker/registry/v2/repositories"
     tests = [f"test -e {shlex.quote(f'{folder}/{link}')} || echo {shlex.quote(name)}" for name, link in absent.items()]
-    try:
-        return list(children.session(host).command("\n".join(tests)).get("stdout", "").split())
-    except Unsuited:
-        return []
+    return list(children.session(host).command("\n".join(tests)).get("stdout", "").split())
 
 
 def make_missing(inventory: Inventory, app: str | None) -> Inventory:
@@ -94,7 +89,7 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
             built[name] = inventory.application(name, "image")["image"]
             update += [source] if rebuild else []
     with Children(inventory) as children:
-        find_hosts_off(children)
+        children.find_hosts_off()
         lost = lost_images(children)
 
         @functools.cache

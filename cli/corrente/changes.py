@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Rolls out what the inventory says: directly if only releases of applications differ, and otherwise by site.yml."""
+"""Rolls out what the inventory says, over SSH where that reaches all that the run needs."""
 
 from __future__ import annotations
 
@@ -11,7 +11,6 @@ import typing as t
 
 import click
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from corrente import new_routes, playbooks, summary
 from corrente.direct import defects
 from corrente.direct.children import Children
@@ -27,57 +26,83 @@ class Deployment:
 
     def __init__(self, inventory: Inventory, advice: str, **options: t.Any) -> None:
         self.inventory, self.project, self.advice, self.options = inventory, inventory.project, advice, options
-        self.is_valid = False
+        self.app, self.is_valid = options.get("deploy_app", ""), False
 
-    @property
-    def in_full(self) -> str:
-        return " ".join(filter(None, ["deploy", self.options.get("deploy_app"), "--full"]))
-
-    def directly(self) -> bool:
-        """Returns False, with nothing changed, if it needs site.yml."""
-        try:
-            with defects.reported(self.project.command(self.in_full)), Children(self.inventory) as children:
-                children.start_early()
-                from corrente.direct.deployment import deploy
-
-                deploy(children, self.options, self.advice, lambda: setattr(self, "is_valid", True))
-        except Unsuited as reason:
-            click.echo(f"Running site.yml, because {reason}.")
-            return False
-        return True
-
-    def by_playbook(self) -> None:
-        playbooks.play(self.project, "site", advice=self.advice, __site_in_full=True, **self.options)
-        app = self.options.get("deploy_app", "")
-        click.echo("\n".join(["Deployed.", *summary.deployed(self.inventory, app)]))
-        # A new route changes the edge, so only site.yml deploys one.
-        for warning in new_routes.warnings(self.inventory, app):
+    def run(self, full: bool, before_playbook: t.Callable[[], None] = lambda: None) -> None:
+        """A ``full`` one begins in site.yml, which compares more. Raises Failure."""
+        way_out = self.project.command(" ".join(filter(None, ["deploy", self.app, "--full"])))
+        with defects.reported(way_out), Children(self.inventory) as children:
+            if not (full or begins_in_playbook(children, "site")):
+                has_routes_changed = self.directly(children)
+            else:
+                before_playbook()
+                self.is_valid = has_routes_changed = True
+                playbooks.play(self.project, "site", advice=self.advice, **self.options)
+                self.say_deployed()
+        for warning in new_routes.warnings(self.inventory, self.app) if has_routes_changed else ():
             click.echo(inert(warning), err=True)
 
+    def directly(self, children: Children) -> bool:
+        """Returns whether routes may have changed."""
+        children.start_early()
+        from corrente.direct import driving, ending
 
-def operate(project: Project, verb: t.Literal["plan", "restart"], playbook: str, **variables: str) -> None:
-    """Does it directly if the hosts are set up. ``variables`` are those of the ``playbook`` that does it otherwise."""
-    options = [f"-e {name}={value}" for name, value in variables.items()]
-    way_out, inventory = project.command(" ".join(["playbook", playbook, *options])), Inventory(project)
-    try:
-        with defects.reported(way_out), Children(inventory) as children:
-            children.start_early(probes=verb != "plan")
-            from corrente.direct import operations
+        with driving.DirectRun(children, "deploy", self.options) as run:
+            try:
+                run.drive("deployment", self.advice)
+            finally:
+                self.is_valid = run.record.is_valid
+            if run.is_handed_over:
+                self.say_deployed()
+                return True
+            ending.end(run.driver, self.advice, "Deployed")
+            return any(run.site.run.catalog[tier]["kind"] == "edge" for tier in ending.changing(run.site))
 
-            operation = operations.plan if verb == "plan" else operations.restart
-            operation(children, variables.get("tier", ""))
-    except Unsuited as reason:
+    def say_deployed(self) -> None:
+        click.echo("\n".join(["Deployed.", *summary.deployed(self.inventory, self.app)]))
+
+
+def begins_in_playbook(children: Children, playbook: str) -> bool:
+    if reason := children.needs_playbook():
         click.echo(f"Running {playbook}.yml, because {reason}.", err=True)
-        given: dict[str, t.Any] = variables
-        playbooks.play(project, playbook, **given)
+    return bool(reason)
+
+
+def operate(project: Project, verb: t.Literal["plan", "restart"], playbook: str, **variables: t.Any) -> None:
+    """``variables`` are those of the ``playbook`` that does the same."""
+    options = [f"-e {name}={value}" for name, value in variables.items()]
+    way_out, tier = project.command(" ".join(["playbook", playbook, *options])), variables.get("tier", "")
+    with defects.reported(way_out), Children(Inventory(project)) as children:
+        if begins_in_playbook(children, playbook):
+            playbooks.play(project, playbook, **variables)
+            return
+        children.start_early(probes=verb != "plan")
+        from corrente.direct import driving, ending
+
+        given = {"rollout_only" if name == "tier" else name: value for name, value in variables.items()}
+        given["plan_only"] = verb == "plan"
+        with driving.DirectRun(children, f"{verb} {tier}".strip(), given) as run:
+            run.drive("quick plan" if verb == "plan" else "rolling update")
+            if run.is_handed_over:
+                return
+            if verb == "restart":
+                ending.end(run.driver, "", "Restarted")
+                return
+            children.echo("\n".join(run.site.run.plan["table"]))
+            if problems := run.site.run.problems():
+                raise Failure("\n".join(problems), "", 2)
+
+
+def plan_by_playbook(project: Project, advice: str, **variables: t.Any) -> dict[str, t.Any]:
+    with tempfile.TemporaryDirectory() as folder:
+        file = pathlib.Path(folder, "plan.json")
+        playbooks.play(project, "plan", quiet=True, advice=advice, plan_file=str(file), **variables)
+        return dict(json.loads(file.read_bytes()))
 
 
 def check_deployed(project: Project) -> None:
     """A change of hosts is no time for a release that no gate has seen. Raises Failure."""
-    with tempfile.TemporaryDirectory() as folder:
-        file = pathlib.Path(folder, "plan.json")
-        playbooks.play(project, "plan", quiet=True, advice="Nothing was changed.", plan_file=str(file))
-        plan = json.loads(file.read_bytes())
+    plan = plan_by_playbook(project, "Nothing was changed.")
     if plan["changes"]:
         cause = f"The project differs from what runs, so nothing was changed.\n{plan['text']}"
         raise Failure(cause, f"Run {project.command('deploy')} first.")
@@ -95,21 +120,23 @@ def apply(
     file = os.path.relpath(entries.path, project.root)
     advice = f"{file} keeps the change. Undo it there, or fix the cause and run {project.command('deploy')}."
     undone, deployment = f"Nothing was changed, and {file} is as it was.", None
+
+    def validate() -> None:
+        allowed = {name: value for name, value in variables.items() if name == "leave_data"}
+        playbooks.play(project, "validate", quiet=True, advice=undone, __needs_all_hosts=False, **allowed)
+
     entries.save()
     try:
         if prepare:
             prepare()
         deployment = Deployment(Inventory(project), advice, deploy_app=app, **variables)
-        is_done = not full and deployment.directly()
-        if not deployment.is_valid:
-            allowed = {name: value for name, value in variables.items() if name == "leave_data"}
-            playbooks.play(project, "validate", quiet=True, advice=undone, __needs_all_hosts=False, **allowed)
+        deployment.run(full, validate)
     except BaseException as error:
         if isinstance(error, Stale) or not (deployment and deployment.is_valid):
             entries.restore()
             if isinstance(error, Invalid):
                 raise Failure(error.report, undone, error.status) from None
+            if isinstance(error, Failure) and error.message.endswith(advice):
+                raise Failure(error.message.removesuffix(advice).rstrip(), undone, error.status) from None
         raise
-    if not is_done:
-        deployment.by_playbook()
     click.echo(f"The change is in {file}. Commit it.")

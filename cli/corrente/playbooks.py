@@ -14,8 +14,10 @@ from corrente.errors import Failure
 from corrente.project import Project
 from corrente.text import inert
 
+# It goes on with a run that the command has begun.
+RUN = "internal.run"
 # These hold the platform's lock, and do nothing that goes on without them, as a restore does.
-ROLLOUTS = ("site", "grow", "update", "rolling_update", "tier", "rollback")
+ROLLOUTS = (RUN, "site", "grow", "update", "rolling_update", "tier", "rollback")
 
 
 def literal(value: t.Any) -> t.Any:
@@ -65,4 +67,5 @@ def play(project: Project, name: str, *words: str, quiet: bool = False, advice: 
         if status:
             output.seek(0)
             sys.stderr.write(inert(output.read().decode(errors="replace")))
-            raise Failure(f"The playbook {name} has failed. The cause is above.", advice, status)
+            what = "The run" if name == RUN else f"The playbook {name}"
+            raise Failure(f"{what} has failed. The cause is above.", advice, status)

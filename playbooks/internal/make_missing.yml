@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # With platform_make_missing: creates the secrets that the inventory lacks, and builds and locks its images.
 # A play has hosts only if there is work for it. The plays after it read the files that it has written.
-# In: __site_makes_nothing, from a playbook that must deploy the secrets and images as they are.
 - name: Find what the inventory lacks
   hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'missing') }}"
   gather_facts: false
@@ -46,17 +45,14 @@
       novacorrente.platform.make_missing: {step: secrets}
       run_once: true
 
-- name: End a dry run that lacks secrets or images
-  hosts: "{{ lookup('novacorrente.platform.state', 'missing end') }}"
-  gather_facts: false
-  tasks: []
-
 - name: Validate all but the images
-  import_playbook: ../validate.yml
+  import_playbook: run.yml
+  tags: [always]
   vars:
+    rollout_sequence: validation
+    rollout_hosts: "{{ lookup('novacorrente.platform.state', 'missing images') }}"
     __validate_before_images: true
     __validate_deploys: true
-    __validate_hosts: "{{ lookup('novacorrente.platform.state', 'missing images') }}"
 
 - name: Build and lock the images
   import_playbook: ../images.yml

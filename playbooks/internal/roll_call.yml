@@ -8,10 +8,6 @@
   become: true
   tags: [always]
   tasks:
-    - name: Ask each host
-      novacorrente.platform.rollout_run: {do: answer}
-      register: __roll_call
-
-    - name: Go on without a host that is off
+    - name: Ask each host, and go on without one that is off
       novacorrente.platform.rollout_run: {do: roll_call}
       run_once: true

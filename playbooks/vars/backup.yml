@@ -4,15 +4,8 @@
 backup_home: "{{ backup_directory | default((platform_root | default('/srv/platform')) ~ '/backup') }}"
 # The backup host that does the work: the first one that is on.
 backup_acting: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
-# The options of a restore, and what follows from them, for hooks and recoveries. The plan needs the role platform.
+# The options of a restore, and what follows from them, for hooks.
 restore_tiers: "{{ lookup('novacorrente.platform.backups', 'options').tiers }}"
-restore_time: "{{ lookup('novacorrente.platform.backups', 'options').time }}"
-restore_arguments: "{{ lookup('novacorrente.platform.backups', 'options').arguments }}"
-restore_plan: "{{ lookup('novacorrente.platform.backups', 'restore', tiers=restore_tiers, only=restore_only | default('', true)) }}"
-# For a recovery: by host, the tiers that have a member there. internal/recovery_check.yml finds them.
-recovery_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
-recovery_running: >-
-  {{ dict(recovery_hosts | zip(recovery_hosts | map('extract', hostvars, 'recovery_tiers') | map('default', []))) }}
 # Why internal/tasks/hold.yml has failed. Over SSH, the errors of a raw command are part of its output.
 hold_cause: >-
   {{ ansible_failed_result.stdout | default('') | trim or ansible_failed_result.stderr | default('') | trim

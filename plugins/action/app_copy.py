@@ -181,13 +181,6 @@ class ActionModule(RolloutAction):
     def do_drill(self) -> Result:
         return self.remember_recipes(())
 
-    def do_drill_after_release(self) -> Result:
-        """It never fails, because the release has succeeded."""
-        answer = self.remember_recipes(self.inputs.run.record.unchanged.tiers)
-        if answer.get("failed"):
-            self._display.warning(drills.not_renewed(answer["msg"]))
-        return {}
-
     def do_choose_beside(self, asked: list[str], stores: list[str]) -> Result:
         """The `stores` to restore, and the `services` to start."""
         apps = {name: original.applications.outline(name) for name, original in self.originals.items()}

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import os
-import time
 import typing as t
 
 from ansible.errors import AnsibleError
@@ -14,6 +13,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.exchange import Exchange, Sealed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local, report_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import root_login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import refuse_placeholders
@@ -95,57 +95,35 @@ class ActionModule(CachedModuleAction):
             return {"msg": root_login.refusal({host: self._variables["hostvars"][host]})}
         return {"msg": error}
 
-    def _local(self) -> Local:
-        if not self._args["passphrase"]:
+    def _exchange(self) -> Exchange:
+        given = self._args
+        if not given["passphrase"]:
             raise copies.StateError("platform_state_hosts needs the secret platform_ca_passphrase, which is not defined.")
-        return Local(self._args["pki"], self._args["verified_backup"], places.home_of(self._args["inventory"]))
+        local = Local(given["pki"], given["verified_backup"], places.home_of(given["inventory"]))
+        return Exchange(local, given["hosts"], given["platform"], given["passphrase"])
 
     def _fetch(self) -> Result:
         return {"answered": self._ask() is not None}
 
     def _load(self) -> Result:
-        """Also in a dry run: it changes nothing but the controller's cache."""
-        answers, local, passphrase = run.recall("answers") or {}, self._local(), self._args["passphrase"]
-        copies.check_answers(answers, self._args["hosts"])
-        found = copies.newer(answers, local.known(), passphrase, self._args["platform"])
-        checksums = {copies.checksum(text) for text in answers.values() if text}
-        if not found and local.known().get("checksum") not in checksums:
-            # The members trust the hosts' CA, whatever its generation.
-            theirs = copies.newer(answers, {}, passphrase, self._args["platform"])
-            if theirs and copies.are_unrelated(theirs[0].files, local.files()):
-                local.forget()
-                found = theirs
-        if found and (aside := local.replace(*found, passphrase)):
-            self._display.warning(f"The hosts have a newer CA directory than this controller, whose own was changed too. The old files are in {aside}.")
+        for warning in self._exchange().load(run.recall("answers") or {}):
+            self._display.warning(warning)
         return {}
 
     def _seal(self) -> Result:
-        local, passphrase, answers = self._local(), self._args["passphrase"], run.recall("answers") or {}
-        files, known = local.files(), local.known()
-        if self._task.check_mode or not files:
+        exchange, answers = self._exchange(), run.recall("answers") or {}
+        if self._task.check_mode or not (sealed := exchange.seal(answers)):
             return {"due": []}
-        same = known.get("digest") == copies.digest(files, passphrase)
-        text = next((text for text in answers.values() if text and copies.checksum(text) == known["checksum"]), None) if same else None
-        state = copies.State(self._args["platform"], known.get("generation", 0) + 1, time.time(), files)
-        sealed = {"text": text or copies.seal(state, passphrase), "state": None if text else vars(state)}
-        run.note("sealed", sealed)
-        due = [host for host in self._args["hosts"] if answers.get(host) not in (None, sealed["text"])]
-        return {"due": due}
+        run.note("sealed", {"text": sealed.text, "state": sealed.state and vars(sealed.state)})
+        return {"due": sealed.due(exchange.hosts, answers)}
 
     def _store(self) -> Result:
         text, seen = run.recall("sealed")["text"], run.recall("answers")[self._args["host"]]
         return {"changed": self._ask(content=text, replaces=copies.checksum(seen)) == text}
 
     def _confirm(self) -> Result:
-        sealed, answers, hosts = run.recall("sealed"), run.recall("answers"), self._args["hosts"]
-        holding = [host for host in hosts if answers.get(host) == sealed["text"]]
-        if len(holding) < copies.majority(len(hosts)):
-            raise copies.StateError(
-                f"The CA was saved on {len(holding)} of the {len(hosts)} hosts in platform_state_hosts, and {copies.majority(len(hosts))} are needed. "
-                "A host did not answer, or another run has saved it meanwhile. Run the playbook again."
-            )
-        if sealed["state"]:
-            self._local().record(copies.State(**sealed["state"]), sealed["text"], self._args["passphrase"])
+        text, state = map(run.recall("sealed").get, ("text", "state"))
+        self._exchange().confirm(Sealed(text, state and copies.State(**state)), run.recall("answers"))
         return {}
 
     def _report(self) -> Result:

@@ -33,9 +33,7 @@ options:
       - V(site address) is the address of the edge that visitors use, and the default of C(probe_address).
       - V(own address) is the address of the first edge host that is open to visitors itself. It may be empty.
       - V(registry) is C(platform_registry), also outside a role. The lock file of images uses it.
-      - V(end without update) matches no host. Unless C(update.yml) has chosen an image, neither does any later play.
-      - V(at once) matches the managed hosts if C(site.yml) may try to deploy in a single task.
-        If it has, no play between V(skip the rest) and V(go on) has hosts. These two match no host.
+      - V(at once), V(skip the rest), V(go on) and V(end without update) match no host.
       - V(unrecorded) matches the hosts that have to record the run.
       - V(tunnel) is the file that says how SSH reaches each host's services. V(tunnel environment) makes a task on the controller use it.
     type: list
@@ -81,12 +79,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory_checks import check_run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts, single_tiers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import one_go
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.preload import preload, preload_cluster_client
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import site_address
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.written_files import read_again
 
 TERMS = (
@@ -118,14 +114,6 @@ TERMS = (
     "own address",
 )
 LISTS = ("names", "changed names", "off", "lock hosts", "state hosts", "single tiers")
-PATTERNS = ("managed", "others", "changed", "unrecorded", "clusters", "all", "none", "roll call")
-
-
-def switch_plays(variables: t.Mapping[str, t.Any], are_on: bool) -> None:
-    """Ansible has no task that skips plays. A playbook that imports site.yml may have more of its own."""
-    if run.recall("concluded"):
-        manager_of(variables).subset(",!".join(["all", *hosts_off.names()]) if are_on else "nobody")
-        run.note("concluded", not are_on)
 
 
 def is_roll_call_due(variables: t.Mapping[str, t.Any]) -> bool:
@@ -160,11 +148,6 @@ class LookupModule(LookupBase):
             return [self.address_of_site(variables)]
         if terms[0] == "own address":
             return [next((edge.address for edge in self.edges(variables) if edge.is_open), "")]
-        if terms[0] in ("skip the rest", "go on"):
-            switch_plays(variables, terms[0] == "go on")
-            return ["nobody"]
-        if terms[0] in PATTERNS and run.recall("concluded"):
-            return ["nobody"]
         check_size(variables, self._loader)
         # Every playbook begins with this lookup in a pattern of hosts, which the main process evaluates.
         if multiprocessing.parent_process() is None:
@@ -174,14 +157,9 @@ class LookupModule(LookupBase):
             align_with_project(manager_of(variables), self._loader)
             hosts_off.leave_out(manager_of(variables), variables.get("ansible_limit", ""))
         preload(self._loader)
-        if terms[0] == "end without update":
-            # Ansible has no task that ends a playbook with success.
-            if "hostvars" in variables and "__update" not in Inventory(variables, self._templar).variables:
-                manager_of(variables).subset("nobody")
+        if terms[0] in ("at once", "skip the rest", "go on", "end without update"):
             return ["nobody"]
         if terms[0] == "roll call" and not is_roll_call_due(variables):
-            return ["nobody"]
-        if terms[0] == "at once" and (variables.get("__site_in_full") or not one_go.is_possible()):
             return ["nobody"]
         if terms[0] in ("all", "none"):
             return ["all" if terms[0] == "all" else "nobody"]
@@ -195,15 +173,15 @@ class LookupModule(LookupBase):
             catalog = catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}
         except (AnsibleError, Problem):
             # These plays come before validation, which reports the error with its file and line.
-            if terms[0] in ("roll call", "at once"):
+            if terms[0] == "roll call":
                 return ["nobody"]
             if terms[0] == "faulty":
                 return ["all"]
             raise
-        if terms[0] == "faulty":
-            return ["nobody"]
         if any(entry["remote"] for entry in catalog.values()):
             preload_cluster_client()
+        if terms[0] == "faulty":
+            return ["nobody"]
         if terms[0] == "names" and (role := kwargs.get("role")):
             return [sorted({host for entry in catalog.values() if entry["role"] == role for host in entry["hosts"]})]
         managed = managed_hosts(catalog, variables["groups"])
@@ -221,7 +199,6 @@ class LookupModule(LookupBase):
         answers = {
             "names": managed,
             "managed": ",!".join(["all", *others]),
-            "at once": ",!".join(["all", *others]),
             "others": ",".join(others) or "nobody",
             "changed": ",!".join(["all", *others, *fast.systems]),
             "changed names": [host for host in managed if host not in fast.systems],

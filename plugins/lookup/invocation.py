@@ -40,10 +40,11 @@ class LookupModule(LookupBase):
 
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
         given = variables or {}
+        playbooks = list(context.CLIARGS.get("args") or ())
         return [
             {
                 **person(),
-                "playbooks": list(context.CLIARGS.get("args") or ()),
+                "playbooks": [str(given["rollout_command"])] if "rollout_command" in given else playbooks,
                 "limit": context.CLIARGS.get("subset") or "",
                 **{name: str(given[name]) for name in ("awx_user_name", "awx_job_id") if name in given},
             }

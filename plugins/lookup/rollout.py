@@ -37,7 +37,6 @@ _list:
   elements: raw
 """
 
-import time
 import typing as t
 
 from ansible.errors import AnsibleLookupError
@@ -50,12 +49,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.inputs import Inputs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import maintenance, release_tests, rollback
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.place import Tasks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import set_up
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, measured_canary
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.steps import Step
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, outcome, release, turns
-
-# A lock that was taken this recently needs no renewal.
-FRESH_SECONDS = 2
 
 
 class Questions(Inputs):
@@ -89,11 +87,10 @@ class Questions(Inputs):
         return ",".join(hosts_off.present(self.groups.get("backup", ())) if is_due else ()) or "nobody"
 
     def ask_renews_lock(self) -> bool:
-        is_old = time.time() - self.run.record.locked > FRESH_SECONDS
-        return is_old and not self.run.dry and self.ask_staging() != "nobody"
+        return not self.run.dry and self.ask_staging() != "nobody"
 
     def is_to_stage(self, tier: str) -> bool:
-        return tier not in self.run.record.unchanged.tiers and tier not in self.run.record.staged
+        return tier not in self.run.record.unchanged.tiers
 
     def ask_staging(self) -> str:
         hosts: list[str] = []
@@ -109,16 +106,11 @@ class Questions(Inputs):
         return bool(self.run.record.announced) or any(self.run.passed(host) for host in self.managed)
 
     def ask_readdressed(self) -> str:
-        hosts = [host for host in self.managed if self.inspected(host).get("former_address")] if self.run.facts else []
-        return ",".join(hosts) or "nobody"
+        return ",".join(self.deployed.survey().readdressed if self.run.facts else ()) or "nobody"
 
     def ask_preflight(self) -> Values:
         """By host, the steps with task files whose answers the plan needs."""
-        found = {}
-        for host, asked in turns.questions(self.run.catalog, self.reported).items():
-            if items := [by_ansible.item_of(step, f"{step.tier} on {host}") for step in asked if step.hook]:
-                found[host] = items
-        return found
+        return by_ansible.questions(self.run.catalog, self.reported)
 
     def ask_tests(self) -> t.Sequence[Values]:
         if self.variables.get("rollout_wants") == "rollback" and self.groups.get("backup"):
@@ -126,35 +118,31 @@ class Questions(Inputs):
         is_wanted = any(entry["update"]["tested"] for entry in self.tiers.values())
         return release_tests.due(self.tiers, self.reported) if is_wanted else []
 
-    def ask_handed(self) -> list[Values]:
-        """The rounds of turns that the engine has handed to Ansible."""
-        return [by_ansible.round_of(together) for together in self.run.record.place.handed]
+    def ask_work(self) -> list[Values]:
+        """What the engine has handed to Ansible, as playbooks/internal/tasks/work.yml reads it."""
+        found = [{"name": each.name, "hosts": each.hosts, **each.options} for each in self.tasks]
+        return found or [{"name": "turns", "hosts": self.managed, "rounds": self.ask_handed()}]
 
-    def has_no_members(self, host: str) -> bool:
-        found = self.inspected(host).get("applications", {})
-        return found.get("tiers") == [] and not found.get("apps")
+    @property
+    def tasks(self) -> list[Tasks]:
+        return [work for work in self.run.record.place.handed if isinstance(work, Tasks)]
+
+    def ask_handed(self) -> list[Values]:
+        return [by_ansible.round_of(work) for work in self.run.record.place.handed if not isinstance(work, Tasks)]
 
     def ask_is_new_host(self) -> bool:
-        """Whether this host is about to be set up, and nothing of the platform runs there."""
         is_set_up = self.host in self.run.record.unchanged.systems
-        return not (self.run.dry or self.run.apart or is_set_up) and self.has_no_members(self.host)
+        return not (self.run.dry or self.run.apart or is_set_up) and self.host in self.deployed.survey().empty
 
     def ask_is_first(self) -> bool:
-        """Whether no host has a member, so that there is nothing to monitor yet."""
-        return not (self.run.dry or self.run.apart or self.left_out) and all(map(self.has_no_members, self.managed))
+        return not (self.run.dry or self.run.apart) and self.deployed.survey().is_first
 
     def ask_first_hosts(self) -> str:
         return ",".join(self.managed) if self.run.facts and self.managed and self.ask_is_first() else "nobody"
 
     def ask_probes_early(self) -> bool:
         """Whether hosts are about to be set up while an edge serves visitors."""
-        if self.run.dry or self.run.apart or not self.flag("rollout_probe", True):
-            return False
-        edges = {name for name, entry in self.catalog.items() if entry["kind"] == "edge"}
-        found = [self.inspected(host) for host in self.managed]
-        serves = any(edges & set(each.get("applications", {}).get("tiers") or ()) for each in found)
-        is_moved = any(each.get("former_address") for each in found)
-        return serves and not is_moved and bool(set(self.managed) - set(self.run.record.unchanged.systems))
+        return self.flag("rollout_probe", True) and set_up.is_watched(self.run, self.deployed.survey(), self.managed)
 
     def is_due(self) -> bool:
         planned = self.raw["rollout_planned"]["turns"].values()
@@ -187,14 +175,10 @@ class Questions(Inputs):
         return self.run.succeeded()
 
     def ask_unrestricted(self) -> list[str]:
-        """The applications whose pods can be restricted to the edge, now that all its members are updated."""
-        remote = {name: entry["hosts"][0] for name, entry in self.run.catalog.items() if entry["remote"]}
-        if not remote or self.run.dry or self.run.silent() or not self.run.succeeded():
-            return []
-        return [name for name, host in remote.items() if self.run.staged(name, host).get("unrestricted")]
+        return set_up.unrestricted(self.run)
 
     def ask_former(self) -> Values:
-        return self.run.record.former
+        return self.deployed.former()
 
     def ask_clusters(self) -> list[str]:
         return self.deployed.cluster_names()
@@ -206,7 +190,7 @@ class Questions(Inputs):
         return self.deployed.cluster_lists(has_ended)
 
     def ask_narrowed(self) -> bool:
-        return self.run.record.narrowed
+        return self.deployed.is_narrowed()
 
     def ask_is_holding(self) -> bool:
         """Whether a host has a hold that a deployment may have to end."""

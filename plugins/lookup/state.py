@@ -22,7 +22,8 @@ options:
       - V(kept) gives the pattern of the plays that load and save the state. It matches no host without C(platform_state_hosts).
       - V(missing) gives the pattern of the play that finds what the inventory lacks. It needs C(platform_make_missing).
       - V(missing secrets) and V(missing images) match no host unless that play has found work for them.
-      - V(missing end) matches no host. In a dry run that lacks secrets or images, neither does any later play.
+      - V(complete) matches all hosts, except in a dry run that lacks secrets or images. V(missing end) matches none.
+      - V(validated) gives what the run's last validation has C(checked), and what it has C(asked) each host.
       - V(fact cache) says whether facts can be left from an earlier run.
       - V(job reports) gives the content of the reports in V(reports), for the artifacts of a job of AWX.
       - V(archives) gives the directories C(pki) and C(inventory) for the escrow, each as a tar file in base64. They are secret.
@@ -54,13 +55,13 @@ from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import manager_of, with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import escrow
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import job_reports
 
-MISSING = ("missing", "missing secrets", "missing images", "missing end")
-TERMS = (*places.NAMES, "inventory", "archives", "job reports", "begin", "kept", "fact cache", *MISSING)
+MISSING = ("missing", "missing secrets", "missing images", "missing end", "complete")
+TERMS = (*places.NAMES, "inventory", "archives", "job reports", "begin", "kept", "fact cache", "validated", *MISSING)
 
 
 def has_fact_cache() -> bool:
@@ -83,6 +84,8 @@ class LookupModule(LookupBase):
         term, variables = terms[0], variables or {}
         if term == "fact cache":
             return [has_fact_cache()]
+        if term == "validated":
+            return [run.recall("validated")]
         if term == "job reports":
             return [job_reports(self.run(["reports"], variables)[0])]
         if term in MISSING:
@@ -103,26 +106,20 @@ class LookupModule(LookupBase):
 
     def has_work(self, term: str, variables: t.Mapping[str, t.Any]) -> bool:
         """For the plays of internal/make_missing.yml."""
-        if not variables.get("groups", {}).get("all") or variables.get("__site_makes_nothing"):
-            return False
+        if not variables.get("groups", {}).get("all"):
+            return term == "complete"
         if term == "missing":
             inventory = Inventory(with_hostvars(variables, self._loader), self._templar)
             return bool(boolean(inventory.value("platform_make_missing", False), strict=False))
-        is_due = bool((run.recall("missing") or {}).get(term.removeprefix("missing ")))
-        if term == "missing end" and is_due:
-            # Ansible has no task that ends a playbook with success.
-            manager_of(variables).subset("nobody")
-            return False
-        return is_due
+        due = run.recall("missing") or {}
+        if term == "complete":
+            return not due.get("end")
+        return term != "missing end" and bool(due.get(term.removeprefix("missing ")))
 
     def is_needed(self, term: str, variables: t.Mapping[str, t.Any]) -> bool:
         # There are no hosts yet while a playbook is read.
         if not variables.get("groups", {}).get("all") or (term == "begin" and run.recall("begun")):
             return False
         value = Inventory(with_hostvars(variables, self._loader), self._templar).value
-        # A deployment in a single task compares the CA itself. The plays after it begin the run if they are needed.
-        if variables.get("__validate_before_images") and not self.has_work("missing images", variables):
-            pki = value("platform_pki_dir", "") or self.run(["pki"], dict(with_hostvars(variables, self._loader)))[0]
-            if os.path.isfile(os.path.join(pki, "ca.crt")):
-                return False
-        return bool(value("platform_state_hosts", []) or (term == "begin" and (has_fact_cache() or value("platform_inventory_source", ""))))
+        has_copies = value("platform_state_hosts", []) and variables.get("begin_loads", True)
+        return bool(has_copies or (term == "begin" and (has_fact_cache() or value("platform_inventory_source", ""))))

@@ -57,6 +57,10 @@ unchanged:
   description: The parts whose live state is the recorded one, each with the fingerprint of its C(inputs).
   returned: without O(inputs)
   type: dict
+trees:
+  description: By name, a fingerprint of each tree of files that is as the module C(files) has written it.
+  returned: without O(inputs)
+  type: dict
 """
 
 from ansible.module_utils.basic import AnsibleModule
@@ -76,7 +80,7 @@ def main() -> None:
     try:
         converged = Converged(module, module.params["root"])
         if module.params["inputs"] is None:
-            module.exit_json(changed=False, unchanged=converged.unchanged())
+            module.exit_json(changed=False, unchanged=converged.unchanged(), trees=converged.trees)
         recorded = [] if module.check_mode else converged.record(module.params["inputs"], module.params["keep"])
     except OSError as error:
         module.fail_json(msg=str(error))

@@ -8,7 +8,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 ---
 module: restore_run
-short_description: Run one phase of a restore
+short_description: Check the options of a restore
 version_added: 0.4.0
 author:
   - Nova Corrente platform team (@novacorrente)
@@ -31,11 +31,4 @@ options:
 EXAMPLES = r"""
 - name: Demand the confirmation
   novacorrente.platform.restore_run: {do: confirm}
-"""
-
-RETURN = r"""
-result:
-  description: The exit status and the output of the backup program, as C(rc) and C(stdout).
-  returned: by the step C(restore)
-  type: dict
 """

@@ -54,9 +54,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     if tag is None:
         advice = f"Fix it, and run {project.command('deploy')} again."
         inventory = builds.lock_images(builds.make_missing(inventory, app), app, rebuild, overwrite)
-        deployment = changes.Deployment(inventory, advice, deploy_app=app or "", **options)
-        if full or not deployment.directly():
-            deployment.by_playbook()
+        changes.Deployment(inventory, advice, deploy_app=app or "", **options).run(full)
         return
     names = [app] if app else inventory.applications()
     if len(names) != 1:

@@ -11,7 +11,6 @@ import typing as t
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from corrente import builds, new_servers, playbooks, recovery, summary
 from corrente.confirmation import confirm
 from corrente.direct.children import Children
@@ -23,10 +22,10 @@ from corrente.project import Project, pass_project
 
 def having(children: Children, tests: dict[str, str]) -> list[str]:
     """The hosts that answer, and on which their shell command succeeds."""
-    try:
-        sessions = {host: children.session(host) for host in tests}
-    except Unsuited as reason:
-        raise Failure(f"This command does not work, because {reason}.", "Run the playbook disaster_recovery.") from None
+    if children.obstacle:
+        cause = f"This command does not work, because {children.obstacle}."
+        raise Failure(cause, "Run the playbook disaster_recovery.")
+    sessions = {host: children.session(host) for host in tests}
     return [host for host, session in sessions.items() if not session.command(tests[host]).get("failed")]
 
 

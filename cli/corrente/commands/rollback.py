@@ -15,10 +15,9 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
-from corrente import images, playbooks, presets, upgraded
+from corrente import changes, images, playbooks, presets, upgraded
 from corrente.cache import layout_of
 from corrente.commands import releases
 from corrente.confirmation import confirm
@@ -152,14 +151,11 @@ def plan_of(children: Children, name: str) -> t.Mapping[str, t.Any]:
     try:
         # The hosts are the same, so their sessions stay.
         children.inventory = Inventory(project)
-        return rollback.plan(children, name)
-    except Unsuited:
-        with tempfile.TemporaryDirectory() as folder:
-            file = pathlib.Path(folder, "plan.json")
-            playbooks.play(project, "plan", quiet=True, advice=advice, tier=name, plan_file=str(file))
-            return dict(json.loads(file.read_bytes()))
+        if not (children.needs_playbook() or children.silent()):
+            return rollback.plan(children, name)
     except (Failure, AnsibleError) as error:
         raise Failure(str(error), advice, 2) from None
+    return changes.plan_by_playbook(project, advice, tier=name)
 
 
 def check_inventory(children: Children, name: str, unwritten: t.Mapping[str, list[Keys]]) -> None:
@@ -270,10 +266,11 @@ def without_data(children: Children, name: str, to: str) -> dict[str, list[Keys]
     children.start_early(name)
     from corrente.direct import rollback
 
-    try:
-        settings, left = rollback.roll_back(children, name, to)
-    except Unsuited:
+    children.find_hosts_off()
+    if children.needs_playbook() or children.silent():
         settings, left = by_playbook(children.project, name, to)
+    else:
+        settings, left = rollback.roll_back(children, name, to)
     project, changed = children.project, differences(*settings) if settings else {}
     unwritten = write_back(project, name, changed) if changed else []
     if ("image",) in changed and ("image",) not in unwritten:

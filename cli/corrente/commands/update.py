@@ -15,7 +15,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.offers import Offer, table
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._updates.search import Search, search
 from corrente import playbooks
@@ -32,6 +31,8 @@ def searched(project: Project, names: tuple[str, ...], retry: bool) -> Search | 
     inventory, work = Inventory(project), {}
     try:
         with Children(inventory) as children:
+            if children.obstacle:
+                return None
             for host in managed_hosts(inventory.catalog, inventory.groups):
                 arguments = {"root": inventory.value("platform_root", host=host)}
                 work[host] = functools.partial(children.session(host).module, "image_update", arguments)
@@ -39,8 +40,6 @@ def searched(project: Project, names: tuple[str, ...], retry: bool) -> Search | 
         if not inventory.has_authority() or any(answer.get("failed") for answer in answers):
             return None
         return search(inventory.view(), answers, names, retry)
-    except Unsuited:
-        return None
     except (ImageError, Problem) as error:
         raise Failure(str(error).replace("update_only", "NAME", 1), "Nothing was changed.") from None
 

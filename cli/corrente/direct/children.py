@@ -18,12 +18,13 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import REGISTRY_VARIABLES, access_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import source_for
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.status_line import STATUS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import roll_call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.controller import Controller
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.session import Session
 from corrente import survey
 from corrente.inventory import Inventory
@@ -38,12 +39,43 @@ class Children(Controller[Inventory]):
         super().__init__(inventory, os.getpid())
         self.project = inventory.project
 
+    @functools.cached_property
+    def obstacle(self) -> str:
+        """Says why only Ansible's driver can reach all that a run needs. Empty if plain SSH does."""
+        inventory = self.inventory
+        # A wrong value can raise anything. The run meets it again, and reports it.
+        with contextlib.suppress(Exception):
+            for host in managed_hosts(inventory.catalog, inventory.groups):
+                value = functools.partial(inventory.value, host=host)
+                is_ssh = value("ansible_connection", "ssh").rpartition(".")[2] in ("ssh", "smart")
+                is_sudo = value("ansible_become_method", "sudo").rpartition(".")[2] == "sudo"
+                if not (is_ssh and is_sudo and boolean(value("platform_module_cache", True), strict=False)):
+                    return f"{host} is not reached by SSH, sudo and the module cache"
+        return ""
+
+    def needs_playbook(self) -> str:
+        """Says why a run has to begin in a playbook. Empty if it need not."""
+        value = self.inventory.value
+        with contextlib.suppress(Exception):
+            if value("platform_kubernetes"):
+                return "applications run on Kubernetes"
+            if value("platform_inventory_source"):
+                return "platform_inventory_source is set"
+            if value("probe_host", "localhost") != "localhost":
+                return "the probe runs on probe_host"
+        return self.obstacle
+
+    def silent(self) -> list[str]:
+        """Returns the hosts whose session has not begun. A login may need a password, which only Ansible asks for."""
+        return [host for host in hosts_off.present(self.sessions) if self.session(host).command("true").get("lost")]
+
+    def find_hosts_off(self) -> None:
+        """Leaves it to the playbook if that has to reach the hosts."""
+        if not self.obstacle:
+            roll_call.find_hosts_off(self)
+
     def connect(self, host: str) -> Session:
         value = functools.partial(self.inventory.value, host=host)
-        is_usual = value("ansible_connection", "ssh").rpartition(".")[2] in ("ssh", "smart")
-        is_usual = is_usual and value("ansible_become_method", "sudo").rpartition(".")[2] == "sudo"
-        if not is_usual or not boolean(value("platform_module_cache", True), strict=False):
-            raise Unsuited(f"{host} is not reached by SSH, sudo and the module cache")
         python = value("ansible_python_interpreter") or vars(constants)["INTERPRETER_PYTHON"]
         python = "/usr/bin/python3" if python.startswith("auto") else python
         return Session.by_ssh(survey.host_of(self.inventory, host).ssh, python, cwd=self.project.root)
@@ -67,7 +99,7 @@ class Children(Controller[Inventory]):
         inventory = self.inventory
         # A wrong value can raise anything. The run meets it again, and reports it.
         with contextlib.suppress(Exception):
-            if inventory.value("platform_kubernetes") or not inventory.has_authority():
+            if self.needs_playbook() or not inventory.has_authority():
                 return
             if probes:
                 self.program("client", inventory.value("probe_python", ""))

@@ -11,7 +11,6 @@ import typing as t
 
 import click
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from corrente import installation
 from corrente.errors import Failure
 
@@ -52,7 +51,7 @@ def reported(way_out: str) -> t.Iterator[None]:
     """Raises Failure in its place. ``way_out`` is the command that does the same with a playbook."""
     try:
         yield
-    except (click.ClickException, click.Abort, Unsuited):
+    except (click.ClickException, click.Abort):
         raise
     except Exception as error:
         if os.environ.get("CORRENTE_TRACEBACK"):

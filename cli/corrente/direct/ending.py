@@ -9,7 +9,6 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import records
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.display import measured, measurement
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.reports import archive_of
@@ -17,7 +16,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.sess
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import BACK, FAILED
-from corrente import playbooks
 from corrente.errors import Failure, Stale
 from corrente.summary import addresses_of, version_of
 
@@ -87,25 +85,15 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
     return Failure("\n".join([f"{title}.", *lines]), advice, 2)
 
 
-def update_escrow(site: Site) -> None:
-    """Only a playbook writes it, so that comes after the release."""
-    if any(site.value("backup_escrow_recipient", host=host) for host in site.inventory.groups.get("backup", ())):
-        advice = f"The release has succeeded. Run {site.inventory.project.command('playbook escrow')}."
-        site.controller.echo("Updating the escrow")
-        playbooks.play(site.inventory.project, "escrow", quiet=True, advice=advice)
-
-
 def end(driver: Driver, advice: str, done: str) -> None:
     """``done`` is the word for a success. Raises Failure if the run has failed."""
-    site, ending = driver.site, records.ending_of(driver)
+    record = driver.site.run.record
+    findings = record.ending.get("findings")
     run_result.note(probe=measurement(driver.engine.report))
-    if not site.run.record.rollout:
-        raise Failure("\n".join(ending["findings"]), "", 2)
-    if refusal := site.run.record.admitted.get("refusal"):
+    if refusal := record.admitted.get("refusal"):
         raise Stale(refusal)
-    records.publish(driver, ending)
-    if ending["findings"]:
-        raise failure(driver, ending["findings"], advice)
-    records.record_converged(site)
+    if findings and "plan" not in record.rollout:
+        raise Failure("\n".join(findings), "", 2)
+    if findings:
+        raise failure(driver, findings, advice)
     say_success(driver, done)
-    update_escrow(site)

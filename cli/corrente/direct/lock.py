@@ -12,7 +12,6 @@ import typing as t
 import click
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.platform_lock import describe
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.lock import (
     hosts_of,
     on_hosts,
@@ -22,7 +21,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.lock
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import checkout, holder
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock.majority import Lock
 from corrente.direct.children import Children
-from corrente.direct.roll_call import find_hosts_off
 from corrente.errors import Failure, Stale
 from corrente.inventory import Inventory
 from corrente.text import printable
@@ -32,9 +30,8 @@ PAUSE = 2
 
 
 def of_platform(children: Children, dry: bool = False) -> Lock:
-    """Raises Unsuited."""
     inventory = children.inventory
-    find_hosts_off(children)
+    children.find_hosts_off()
     return on_hosts(children, {host: inventory.value("platform_root", host=host) for host in hosts_of(inventory)}, dry)
 
 
@@ -43,10 +40,9 @@ def awaited(inventory: Inventory) -> t.Iterator[None]:
     """Holds it for the rollout that follows, which therefore reads the hosts as the last holder has left them."""
     ended, announced = threading.Event(), ""
     with Children(inventory) as children:
-        try:
-            lock = of_platform(children)
-        except Unsuited as reason:
-            raise Failure(f"--wait does not work, because {reason}.", "Leave it out.") from None
+        if children.obstacle:
+            raise Failure(f"--wait does not work, because {children.obstacle}.", "Leave it out.")
+        lock = of_platform(children)
         while (answer := take(children, lock, request(children), ended)).get("refused"):
             if answer["held_by"]["run"] != announced:
                 announced = answer["held_by"]["run"]
@@ -65,7 +61,7 @@ def awaited(inventory: Inventory) -> t.Iterator[None]:
 
 def check_checkout(children: Children) -> None:
     """Before a build, whose change of the lock file would be in the way of `git pull`. The rollout checks again."""
-    with contextlib.suppress(Unsuited):
+    if not children.obstacle:
         deployed = of_platform(children, dry=True).call(request(children)).get("deployed", {})
         # The build brings the lock file up to date.
         deployed.pop("outdated", None)

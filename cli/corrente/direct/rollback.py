@@ -1,42 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A rollback by the direct driver. If it needs a playbook, Unsuited is raised before any change."""
+"""Rolls a tier back over SSH, and reads what the inventory has to say afterwards."""
 
 from __future__ import annotations
 
-import contextlib
 import shlex
 import typing as t
 
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import PROXY
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import limits
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Driver
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.errors import Unsuited
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import selected
 from corrente.direct import ending
 from corrente.direct.children import Children
-from corrente.direct.driving import driver_for
+from corrente.direct.driving import DirectRun
 from corrente.errors import Failure
 
 # Seconds for which the probe watches a release that fails already, before the rollback begins.
 PATIENCE = 3
-
-
-@contextlib.contextmanager
-def one_tier(children: Children, app: str) -> t.Iterator[Driver]:
-    if app not in selected(children.inventory.catalog):
-        raise Unsuited(f"{app} has no releases")
-    with driver_for(children, {"rollout_only": app, "probe_patience": PATIENCE}, f"rollback {app}") as driver:
-        site = driver.site
-        limits.check_settings(site)
-        limits.check_tiers(site, site.context().tiers)
-        for host in (driver.engine.keeper, *driver.engine.hosts):
-            site.session(host).preload("rollout_lock", "release", "app_gate")
-        yield driver
 
 
 def settings_in(compose_file: str) -> dict[str, t.Any]:
@@ -68,36 +49,25 @@ def settings_of(site: Site, app: str) -> list[dict[str, t.Any]]:
 
 def roll_back(children: Children, app: str, to: str) -> tuple[list[dict[str, t.Any]], Failure | None]:
     """Returns what settings_of does, and what is left to do after the rollback. Raises Failure if that has failed."""
-    with one_tier(children, app) as driver:
-        site = driver.site
-        with contextlib.closing(driver.probe):
-            site.use_tunnel()
-            limits.check_authority(site, limits.ask_authority(site))
-            limits.check_sessions(site)
-            # It has the results of release tests, and need not answer.
-            for host in hosts_off.acting(site.inventory.groups.get("backup", [])):
-                site.session(host)
-            driver.run(driver.engine.roll_back(to))
+    with DirectRun(
+        children, f"rollback {app}", {"rollout_only": app, "rollback_to": to, "probe_patience": PATIENCE}
+    ) as run:
         left = None
         try:
-            ending.end(driver, "", "Rolled back")
+            run.drive("rollback")
+            if not run.is_handed_over:
+                ending.end(run.driver, "", "Rolled back")
         except Failure as failure:
-            if app not in site.run.record.announced or site.run.desired.apps[app].set != site.run.good_set(app):
+            if app not in run.record.announced or run.record.desired.apps[app].set != run.site.run.good_set(app):
                 raise
             left = failure
-        return settings_of(site, app) if app in children.inventory.applications() else [], left
+        return settings_of(run.site, app) if app in children.inventory.applications() else [], left
 
 
 def plan(children: Children, app: str) -> Plan:
-    """What a deployment of the application would change."""
-    # The release of a service also depends on what validation finds on its hosts.
-    if app not in children.inventory.applications():
-        raise Unsuited(f"{app} is no application")
-    with one_tier(children, app) as driver:
-        run = driver.site.run
-        run.dry = True
-        limits.check_sessions(driver.site)
-        found = driver.run(driver.engine.compare())
+    """Returns what a deployment of the tier would change."""
+    with DirectRun(children, f"plan {app}", {"rollout_only": app, "plan_only": True}) as run:
+        run.drive("plan", quiet=True)
         if run.record.problems:
             raise Failure("\n".join(run.record.problems))
-        return found
+        return run.site.run.plan

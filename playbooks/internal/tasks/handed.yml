@@ -1,9 +1,10 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-- name: Take the turns
-  ansible.builtin.include_role: {name: novacorrente.platform.rollout, tasks_from: turn.yml, rolespec_validate: false}
-  loop: "{{ lookup('novacorrente.platform.rollout', 'handed') }}"
-  loop_control: {loop_var: rollout_planned, label: "{{ rollout_planned.title }}"}
+# All hosts pass each piece of work, which keeps them in step.
+- name: Do each piece of work
+  ansible.builtin.include_tasks: work.yml
+  loop: "{{ lookup('novacorrente.platform.rollout', 'work') }}"
+  loop_control: {loop_var: handed, label: "{{ handed.name }}"}
 
-- name: Go on with the phase
-  ansible.builtin.include_tasks: "{{ rollout_phase_file | default('phase.yml') }}"
+- name: Go on with the sequence
+  ansible.builtin.import_tasks: advance.yml

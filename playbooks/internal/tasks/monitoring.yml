@@ -4,7 +4,7 @@
 - name: Provide an exporter on each host
   ansible.builtin.import_tasks: service.yml
   vars: {service: prometheus, service_tasks: exporter, tier: exporter}
-  when: inventory_hostname not in fast_path.systems and groups['prometheus'] | default([]) | length > 0
+  when: inventory_hostname in handed.changed and groups['prometheus'] | default([]) | length > 0
 
 - name: Provide Prometheus and Alertmanager
   ansible.builtin.import_tasks: service.yml

@@ -22,12 +22,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.yaml_f
 
 # Far above real use. Each host takes a process on the controller for each task.
 MAX_HOSTS, MAX_APPLICATIONS = 1000, 200
+# Set by `corrente` for a playbook that goes on with its run.
+RUN_DIRECTORY = "PLATFORM_RUN_DIRECTORY"
 SOURCE_EXTENSIONS = (".yml", ".yaml", ".toml")
 
 
 def run_directory() -> str:
     """The temporary directory that all tasks of a run share, and that Ansible removes at its end. Asking the configuration would make another one."""
-    return str(vars(constants)["DEFAULT_LOCAL_TMP"])
+    return os.environ.get(RUN_DIRECTORY) or str(vars(constants)["DEFAULT_LOCAL_TMP"])
 
 
 def syntax_error(loader: t.Any, paths: t.Iterable[str]) -> str:

@@ -45,7 +45,8 @@ class RolloutAction(CachedModuleAction):
         variables: Result = {}
         for role in DEFAULTS:
             variables.update(role_variables(self._loader, os.path.join(ROLES, role)))
-        variables.update(task_vars or {})
+        self.given = task_vars or {}
+        variables.update(self.given)
         self.inputs = Inputs(variables, self._templar.copy_with_new_env(available_variables=variables), self._loader)
         self.variables, self.host = self.inputs.variables, self.inputs.host
         arguments = dict(self._task.args)

@@ -59,8 +59,8 @@ class Connections:
             with LOADING:
                 delegate = self.connect()
             return ask(delegate)
-        except AnsibleConnectionFailure:
-            return dict(LOST)
+        except AnsibleConnectionFailure as error:
+            return {**LOST, "stderr": str(error)}
         except AnsibleError as error:
             return {"failed": True, "msg": str(error)}
 

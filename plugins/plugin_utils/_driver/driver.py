@@ -13,6 +13,7 @@ import threading
 import time
 import typing as t
 
+from ...module_utils._host import moves
 from .._awx import revisions
 from .._base import failed_commands
 from .._base.values import plain
@@ -23,8 +24,11 @@ from .._rollout.calls.scheduler import Branch, Due, advance
 from .._rollout.model import Values
 from .._rollout.steps import steps
 from .._rollout.steps.calls import CONTROLLER, Call
-from . import lock
+from .._validation.report import refusal_of
+from .._validation.run import Validation
+from . import authority, inspection, lock, recipes, records, sequences, transfer
 from .display import Display
+from .escrow import Escrow
 from .probe import Probe
 from .reports import save_diagnostics
 from .session import Answer
@@ -49,28 +53,48 @@ def with_cause(call: Call, answer: Answer) -> Answer:
     return {**answer, "msg": failed_commands.explained(subject, answer, call.host)}
 
 
+def done(answer: Values) -> Work:
+    """Makes the work of a call that was answered in the main thread."""
+    return lambda: dict(answer)
+
+
 class Driver:
     """``invocation`` says who has started the run and how, for the audit trail."""
 
     def __init__(self, site: Site, display: Display, invocation: Values) -> None:
         self.site, self.display, self.invocation = site, display, invocation
         self.engine, self.probe, self.ended = site.engine(), Probe(site), threading.Event()
-        # The calls that are under way, each with the strand that waits for it.
+        # The calls that are under way, each with the branch that waits for it.
         self.waiting: dict[concurrent.futures.Future[Answer], tuple[Branch, Call]] = {}
-        self.has_changed = False
+        self.has_changed, self.doctor = False, "`corrente doctor`"
 
-    def run(self, generator: Calls[Returned]) -> Returned:
-        """Ctrl-C and other errors undo the temporary changes, and release the lock."""
+    def run(self, sequence: str) -> None:
+        """Goes on with a sequence until it has ended, or has handed work to Ansible.
+
+        Ctrl-C and other errors undo the temporary changes, and release the lock.
+        """
+        self.site.is_deployment = sequence == "deployment"
         try:
-            return self.drive(generator)
+            self.drive(self.engine.proceed(sequences.phases_of(sequence, self.site, self.engine)))
         except BaseException:
-            self.abort()
+            if sequence not in sequences.OUTLIVING:
+                self.abort()
+            self.probe.close()
             raise
         finally:
             self.ended.set()
+        self.show_warnings()
+        if not self.site.run.record.place.handed and not self.site.run.record.prober:
+            self.probe.close()
+
+    def show_warnings(self) -> None:
+        for warning in dict.fromkeys(self.engine.warnings):
+            self.display.warn(warning)
+        self.engine.warnings.clear()
 
     def abort(self) -> None:
-        if self.site.run.dry:
+        is_taking = any(call.module == "rollout_lock" for _branch, call in self.waiting.values())
+        if self.site.run.dry or not (is_taking or "run" in self.site.run.record.rollout):
             return
         # The terminal may be gone.
         with contextlib.suppress(OSError):
@@ -110,6 +134,7 @@ class Driver:
         run = self.site.run
         if isinstance(news, Planned):
             self.display.plan(news.plan)
+            self.has_changed |= bool(news.plan["changes"])
             if news.plan["changes"] and not run.stopped() and not run.dry:
                 self.notify("started", news.plan["text"])
             return time.time()
@@ -117,7 +142,7 @@ class Driver:
         step, result = news.at.step, news.result
         if result and result.get("changed") and not step.dry and not isinstance(step, TEMPORARY):
             self.has_changed = True
-        if self.probe.directory and isinstance(step, steps.Drain) and result is not None:
+        if run.record.prober and isinstance(step, steps.Drain) and result is not None:
             # It loads while the old release stops.
             self.site.controller.program("report")
         return time.time()
@@ -130,17 +155,66 @@ class Driver:
             case "say":
                 return lambda: {"shown" if arguments.get("plain") else "said": arguments["lines"]}
             case "checkout":
+                if objection := self.objection():
+                    return done({"refusal": objection})
                 return functools.partial(revisions.admission(self.site.context()), arguments["deployed"])
             case "probe_program":
-                return self.for_probe(arguments["do"])
+                return self.for_probe(arguments["do"], bool(arguments.get("hosts_change")))
+            case "alert_silence" if self.site.checks:
+                return dict
             case "alert_silence":
                 return functools.partial(silences.ask, {**arguments, **plain(silences.login_of(self.variables))})
             case "rollout_lock" if arguments["state"] == "taken":
-                return self.for_taking_lock(call.host, arguments["lock_hosts"])
+                return self.for_taking_lock(call.host, arguments["lock_hosts"], call.dry or self.site.checks)
             case "rollout_lock":
                 held = lock.on_hosts(self.site.controller, arguments.pop("lock_hosts"), self.site.checks)
                 return functools.partial(held.call, arguments)
-        return self.for_host(call, arguments)
+        if call.host or call.command:
+            return self.for_host(call, arguments)
+        return done(self.on_controller(call.module, arguments))
+
+    def on_controller(self, name: str, arguments: Answer) -> Values:
+        """Answers the calls that need the inventory, and that the engine makes one at a time."""
+        site = self.site
+        match name:
+            case "load_authority":
+                return authority.load(site, **arguments)
+            case "save_authority":
+                return authority.save(site)
+            case "inspect":
+                self.display.show_status("Checking the inventory and the hosts")
+                return inspection.inspect(site, **arguments)
+            case "findings":
+                return self.show_findings(inspection.judge(site))
+            case "push":
+                return transfer.push(site, self.display.show_status)
+            case "escrow":
+                return Escrow(site, self.engine.everybody).update(arguments["records"])
+            case "report":
+                self.show_warnings()
+                if not site.checks:
+                    records.publish(site, self.engine.report, self.notify)
+            case "converged":
+                records.record_converged(site)
+                self.engine.warnings += recipes.renew(site)
+            case _:
+                raise ValueError(f"No driver answers the call {name}.")
+        return {}
+
+    def show_findings(self, validation: Validation) -> Values:
+        """Leaves errors to the caller, which has them in `site.validated`."""
+        if self.site.validated["error_count"]:
+            return {"failed": True, "msg": refusal_of(self.site.validated)}
+        self.display.findings(validation.findings, self.doctor)
+        return {}
+
+    def objection(self) -> str:
+        """Refuses the new server of a move that has failed so early that it has left no record there."""
+        inputs = self.site.context()
+        members = inputs.inspected(inputs.host).get("applications", {}).get("tiers")
+        if members == [] and (source := inputs.variables.get("move_from")):
+            return f"Nothing was changed. {moves.objection_of({}, {'phase': moves.WAITING, 'source': source})}"
+        return ""
 
     def read_clock(self, wait: float) -> Answer:
         """Returns the time after ``wait`` seconds, or when the run is interrupted."""
@@ -161,20 +235,30 @@ class Driver:
             return lambda: dict(save_diagnostics(ask(), directory, call, call.host))
         return ask
 
-    def for_probe(self, do: str) -> Work:
+    def for_probe(self, do: str, hosts_change: bool) -> Work:
         if do == "start":
             return self.probe.starter()
         if do == "baseline":
-            return self.probe.waiter()
-        return self.probe.stopper(probe_events=self.display.events, probe_journals=self.engine.journals)
+            return functools.partial(self.read_clock, self.probe.baseline(hosts_change))
+        return self.probe.stopper(**self.evidence())
 
-    def for_taking_lock(self, keeper: str, roots: t.Mapping[str, str]) -> Work:
-        controller, session = self.site.controller, self.site.session(keeper)
-        held, asked = lock.on_hosts(controller, roots), lock.request(controller)
-        has_audit_trail = "logstore" in self.site.inventory.catalog
+    def evidence(self) -> Answer:
+        """Returns the variables from which the probe's report draws the timeline."""
+        return {"probe_events": self.display.events, "probe_journals": self.engine.journals}
+
+    def for_taking_lock(self, keeper: str, roots: t.Mapping[str, str], dry: bool) -> Work:
+        """A ``dry`` run goes on without the lock."""
+        site, session = self.site, self.site.session(keeper)
+        site.use_tunnel()
+        held = lock.on_hosts(site.controller, roots, dry)
+        asked = lock.request(site.controller, 0 if dry else site.value("lock_heartbeat", lock.HEARTBEAT))
+        asked["arriving"] = site.context().flag("rollout_moves")
+        has_audit_trail = "logstore" in site.inventory.catalog and not dry
 
         def take() -> Answer:
-            answer = LockAnswer(lock.take(controller, held, asked, self.ended))
+            answer = LockAnswer(lock.take(site.controller, held, asked, self.ended))
+            if dry and answer.values.get("refused"):
+                return {"since": time.time(), "run": asked["run"], **answer.values, "warnings": [answer.message]}
             if answer.held and has_audit_trail:
                 session.command(AUDIT, json.dumps({"event": "playbook", "run": answer.run, **self.invocation}))
             return {**answer.values, "said": [answer.message] if answer.held and answer.taken_over else []}

@@ -1,9 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Validates a deployment, and finds out whether it can run in one go. It changes nothing."""
+"""Runs validation for all drivers: it checks the inventory, and asks the hosts meanwhile. It changes nothing."""
 
 from __future__ import annotations
 
-import os
 import time
 import typing as t
 
@@ -11,39 +10,24 @@ from ansible.template import Templar
 
 from ...module_utils._host.checks import check_clock
 from .._apps.tier import ROLE
+from .._base import hosts_off
 from .._base.values import number, plain
-from .._host.fingerprints import Unchanged
-from .._validation.findings import Finding
-from .._validation.notices import remember
+from .._state import run
+from .._validation import new_address
+from .._validation.first_run import only_checks
+from .._validation.placeholders import placeholder_report
 from .._validation.preflight import wanted_of
 from .._validation.run import Validation
-from .controller import Controller
-from .errors import HasErrors, Unsuited
-from .limits import ask_authority, check_authority, check_settings, check_tiers
 from .session import Answer, Channel
 from .site import Site, answers_to
 
 
-class Inspected(t.NamedTuple):
-    """The warnings of validation, and its text."""
-
-    findings: list[Finding]
-    report: str
+def validation_of(variables: t.Mapping[str, t.Any], loader: t.Any) -> Validation:
+    given = dict(variables)
+    return Validation(given, Templar(loader, given), loader, only_checks(given))
 
 
-def validation_of(controller: Controller[t.Any]) -> Validation:
-    variables, loader = dict(controller.variables(controller.inventory.groups["all"][0])), controller.inventory.loader
-    return Validation(variables, Templar(loader, variables), loader)
-
-
-def blame_inventory(controller: Controller[t.Any]) -> None:
-    """A wrong value can cause any error before validation. Raises HasErrors if the inventory has one."""
-    checked = validation_of(controller).of_inventory()
-    if checked["error_count"]:
-        raise HasErrors(checked) from None
-
-
-def preflight(session: Channel, arguments: dict[str, t.Any]) -> Answer:
+def preflight(session: Channel, arguments: Answer) -> Answer:
     before = time.time()
     answer = session.module("preflight", arguments)
     if "findings" in answer:
@@ -52,94 +36,64 @@ def preflight(session: Channel, arguments: dict[str, t.Any]) -> Answer:
     return answer
 
 
-def likely_staged(
-    site: Site,
-    checked: t.Mapping[str, t.Any],
-    drift: t.Mapping[str, Answer],
-    lenient: bool,
-) -> list[str]:
-    """The applications that will be staged, unless the hosts' other answers speak against it."""
+def register(site: Site, checked: Answer, answers: t.Mapping[str, Answer]) -> None:
+    """Gives each host the variables `validate_checked` and `validate_asked`, which roles read too."""
     for host in site.hosts:
-        site.register(host, validate_checked=checked, validate_asked=drift.get(host, {}))
-    unchanged = site.context().unchanged(lenient)
-    tiers = [tier for tier in site.run.catalog if tier not in unchanged.tiers]
-    return tiers if unchanged.services and all(site.run.catalog[tier]["role"] == ROLE for tier in tiers) else []
+        site.register(host, validate_checked=checked, validate_asked=answers.get(host, {}))
 
 
-def validate(site: Site, lenient: bool) -> Inspected:
-    """Does what playbooks/validate.yml does. Raises HasErrors and Unsuited."""
-    authority, managed = ask_authority(site), site.context().managed
-    roots = {host: {"root": site.value("platform_root", host=host)} for host in managed}
-    drifting = site.ask_hosts(managed, lambda host, session: session.module("converged", roots[host]))
-    for host in managed:
+def inspect(site: Site, online: bool) -> dict[str, list[str]]:
+    """Returns the hosts that are `unasked`, and those that have to try a `new_address`.
+
+    Ansible asks a host that is new or gives no clear answer, since it can tell what is wrong with the login.
+    """
+    inputs = site.context()
+    online = online and inputs.flag("validate_online", True)
+    hosts = inputs.managed if online and not placeholder_report(inputs.raw) else []
+    roots = {host: {"root": site.value("platform_root", host=host)} for host in hosts}
+    drifting = site.ask_hosts(hosts, lambda host, session: session.module("converged", roots[host]))
+    for host in hosts:
         site.session(host).preload("preflight", "rollout_lock", "release", "app_gate", "cleanup")
-
-    validation = validation_of(site.controller)
-    checked = validation.of_inventory()
-    # Validation has asked the registry with this CA.
-    check_authority(site, authority)
-    site.checked = checked
-    # A missing image may be due to a change of address, which only the hosts can tell.
-    if checked["error_count"] > sum(each["code"] == "IMAGE_NOT_FOUND" for each in checked["findings"]):
-        raise HasErrors(checked)
-
+    validation = validation_of(site.controller.variables(site.hosts[0]), site.inventory.loader)
+    checked = plain(validation.of_inventory(online=online))
+    if not checked["error_count"]:
+        hosts = [host for host in hosts if host in inputs.concerned]
+    drift = {host: answer for host, answer in answers_to(drifting).items() if host in hosts and answer.get("unchanged")}
     wanted = {}
-    for host in managed:
+    for host in drift:
         given = {**site.variables(host), "validate_checked": checked}
         wanted[host] = plain({**wanted_of(given, site.context(host).variables.get), "drift": False})
-    asked = site.ask_hosts(managed, lambda host, session: preflight(session, wanted[host]))
-    drift = {host: {"unchanged": answer.get("unchanged", {})} for host, answer in answers_to(drifting).items()}
-    for tier in likely_staged(site, checked, drift, lenient):
-        site.prepare_staging(tier)
+    asked = site.ask_hosts(wanted, lambda host, session: preflight(session, wanted[host]))
 
-    answers = answers_to(asked)
-    for host, answer in answers.items():
-        if "findings" not in answer:
-            raise Unsuited(f"{host} does not answer" if answer.get("lost") else f"the checks of {host} have failed")
-        site.register(host, validate_asked={**answer, **drift.get(host, {})})
-    result = validation.with_hosts(checked, answers)
-    if result["error_count"]:
-        raise HasErrors(result)
-    return Inspected(validation.findings, result["report"])
+    register(site, checked, drift)
+    unchanged = site.unchanged()
+    tiers = [tier for tier in site.run.catalog if tier not in unchanged.tiers]
+    if unchanged.services and not checked["error_count"]:
+        # The hosts are still working, so there is time to render the releases that will probably be staged.
+        for tier in [tier for tier in tiers if site.run.catalog[tier]["role"] == ROLE]:
+            site.prepare_staging(tier)
+    answers = {host: {**said, **drift[host]} for host, said in answers_to(asked).items() if "findings" in said}
+    register(site, checked, answers)
+    run.note("validated", {"checked": checked, "asked": answers, "is_new": True})
+
+    # A host in no tier may still run one. That needs no check while nothing has changed.
+    is_due = hosts and not inputs.variables.get("rollout_only") and not (unchanged.services and site.is_deployment)
+    unasked = [host for host in [*hosts, *(site.survey().others if is_due else ())] if host not in answers]
+    edges = [host for host in hosts if "edge" in checked["hosts"].get(host, {})]
+    known = {host: answers.get(host, {}) for host in checked["hosts"]}
+    may_share = len(edges) > 1 and set(edges) & set(unasked)
+    trying = [host for host in edges if may_share or new_address.peer_of(host, checked, known)]
+    return {"unasked": unasked, "new_address": trying}
 
 
-def find_unchanged(site: Site, lenient: bool) -> Unchanged:
-    """Raises Unsuited if more than the releases of applications differs from the last run that succeeded."""
+def judge(site: Site) -> Validation:
+    """Adds the answers of the hosts to the findings. Leaves the whole result in `site.validated`."""
     inputs = site.context()
-    unchanged, deployed = inputs.unchanged(lenient), inputs.deployed
-    if changed := [host for host in inputs.managed if host not in unchanged.systems]:
-        raise Unsuited(f"more than the release of an application has changed for {', '.join(changed)}")
-    if not unchanged.services:
-        raise Unsuited("the certificates and services have to be checked")
-    check_tiers(site, [tier for tier in inputs.tiers if tier not in unchanged.tiers])
-    if any(report.get("is_restoring") for report in deployed.reports.values()):
-        raise Unsuited("a restore has not ended")
-    if deployed.former() or deployed.is_narrowed():
-        raise Unsuited("the data of an application change")
-    if deployed.cluster_lists(has_ended=True):
-        raise Unsuited("a cluster still has applications")
-    return unchanged
-
-
-def inspect(site: Site, validated: t.Callable[[], None], lenient: bool) -> Inspected:
-    """Prepares the run of a deployment. Raises HasErrors and Unsuited.
-
-    If it is ``lenient``, the certificates and services need no check while their last one is recent.
-    """
-    check_settings(site)
-    if site.context().flag("image_scan_gate"):
-        raise Unsuited("image_scan_gate is on")
-    if not site.context().flag("platform_fast_path", True):
-        raise Unsuited("platform_fast_path is off")
-    if site.value("leave_data") or site.value("forget_data"):
-        raise Unsuited("the data of an application change")
-    if not os.path.isfile(os.path.join(site.value("platform_pki_dir"), "ca.crt")):
-        raise Unsuited("this is the first deployment from here")
-    inspected = validate(site, lenient)
-    validated()
-    unchanged = site.run.record.unchanged = find_unchanged(site, lenient)
-    for host, facts in unchanged.staged.items():
-        site.run.record.apply(host, {"facts": facts})
-    if not site.run.dry:
-        remember(inspected.findings, site.value("inventory_dir"))
-    return inspected
+    hosts = [host for host in hosts_off.present(site.hosts) if host not in inputs.left_out]
+    checked = plain(inputs.raw["validate_checked"])
+    for host in hosts:
+        tried = site.inventory.hostvars.raw_get(host).get("__validate_address", {})
+        checked["findings"] = [*checked["findings"], *plain(tried.get("findings", []))]
+    validation = validation_of(site.controller.variables(site.hosts[0]), site.inventory.loader)
+    site.validated = validation.with_hosts(checked, {host: plain(inputs.inspected(host)) for host in hosts})
+    return validation

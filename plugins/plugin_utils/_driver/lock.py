@@ -8,26 +8,27 @@ import signal
 import threading
 import typing as t
 
+from ansible.errors import AnsibleError
+
 from .._base import hosts_off, lock_hosts
 from .._catalog.catalog import managed_hosts
 from .._rollout.lock import holder
 from .._rollout.lock.majority import Lock
 from .controller import Controller, Inventory
-from .errors import Unsuited
 from .session import Answer
 
 # Seconds between two renewals.
 HEARTBEAT = 30
 
 
-def request(controller: Controller[t.Any]) -> dict[str, t.Any]:
+def request(controller: Controller[t.Any], heartbeat: float = HEARTBEAT) -> dict[str, t.Any]:
     variables = controller.variables(controller.inventory.groups["all"][0])
-    own = {"holder": holder.described(controller.pid, variables), "run": holder.new_run(), "heartbeat": HEARTBEAT}
+    own = {"holder": holder.described(controller.pid, variables), "run": holder.new_run(), "heartbeat": heartbeat}
     return {"state": "taken", **own}
 
 
 def on_hosts(controller: Controller[t.Any], roots: t.Mapping[str, str], dry: bool = False) -> Lock:
-    """Call it in the main thread. ``roots`` has platform_root by lock host. Raises Unsuited."""
+    """Call it in the main thread. ``roots`` has platform_root by lock host."""
     sessions = {host: controller.session(host) for host in hosts_off.present(roots)}
     return Lock(roots, lambda host, given: sessions[host].module("rollout_lock", given, dry), hosts_off.names())
 
@@ -37,19 +38,18 @@ def take(controller: Controller[t.Any], lock: Lock, asked: t.Mapping[str, t.Any]
     answer = lock.call(asked)
 
     def keep() -> None:
-        if cause := lock.keep(answer["run"], HEARTBEAT, ended.wait):
+        if cause := lock.keep(answer["run"], asked["heartbeat"], ended.wait):
             controller.warn(f"\n{cause}")
             os.kill(controller.pid, signal.SIGTERM)
 
-    if "since" in answer:
+    if "since" in answer and asked["heartbeat"]:
         threading.Thread(target=keep, daemon=True).start()
     return answer
 
 
 def hosts_of(inventory: Inventory) -> list[str]:
-    """Raises Unsuited."""
     managed = managed_hosts(inventory.catalog, inventory.groups)
     hosts = lock_hosts.of_inventory(managed, inventory.groups, inventory.hostvars)
     if hosts[0] not in inventory.groups["all"]:
-        raise Unsuited("rollout_keeper names no host")
+        raise AnsibleError(f"rollout_keeper is {hosts[0]!r}. Accepted is a host of the inventory.")
     return hosts

@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import shlex
+import typing as t
 
 from ...module_utils._base.reports import remove_old_runs
 from ...module_utils._host.converged import SURROUNDINGS
@@ -14,23 +15,14 @@ from .._base import hosts_off
 from .._rollout.model import Values
 from .._rollout.run import aftermath
 from .._state.local import report_files
-from .driver import Driver
 from .site import Site
-
-
-def ending_of(driver: Driver) -> Values:
-    """Shows the engine's warnings. Returns what Run.ending does."""
-    while driver.engine.warnings:
-        driver.display.warn(driver.engine.warnings.pop(0))
-    report = driver.engine.report
-    return driver.site.run.ending({} if report.get("failed") else report)
 
 
 def record_converged(site: Site) -> None:
     """Without this record the next run only takes longer."""
     unchanged, arguments = site.run.record.unchanged, {}
     staged = [SURROUNDINGS, *(tier for tier in site.run.catalog if tier not in unchanged.tiers)]
-    inspects_all = changes_record(site)
+    inspects_all = site.run.record.place.has_handed or changes_record(site)
     for host, inputs in unchanged.record.items():
         keep = [] if inspects_all else [part for part in inputs if part not in staged]
         arguments[host] = {"inputs": inputs, "keep": keep, "root": site.value("platform_root", host=host)}
@@ -48,9 +40,9 @@ def changes_record(site: Site) -> bool:
     return False
 
 
-def publish(driver: Driver, ending: Values) -> None:
-    """Keeps the report on a host, notifies people, and adds the rollout to the overview page."""
-    site, rollout = driver.site, driver.site.run.record.rollout
+def publish(site: Site, report: Values, notify: t.Callable[[str, str], None]) -> None:
+    """Keeps the probe's report on a host, notifies people, and adds the rollout to the overview page."""
+    rollout, ending = site.run.record.rollout, site.run.record.ending
     directory = site.of_run().variables["rollout_reports"]
     remove_old_runs(os.path.dirname(directory))
     if files := report_files(directory, rollout["run"]):
@@ -58,9 +50,9 @@ def publish(driver: Driver, ending: Values) -> None:
             site.session(host).module("state_copy", {"root": site.value("platform_root", host=host), "reports": files})
     if not ending["notifies"]:
         return
-    driver.notify(ending["event"], ending["text"])
+    notify(ending["event"], ending["text"])
     if aftermath.has_entry_page(site.context().flag):
-        page = pathlib.Path(driver.engine.report.get("directory", directory), "report.html")
+        page = pathlib.Path(report.get("directory", directory), "report.html")
         record = {"run": rollout["run"], "started": rollout["started"], "outcome": ending["event"]}
         record["releases"] = aftermath.releases(site.run)
         given = json.dumps({**record, "text": ending["text"], "report": page.read_text() if page.exists() else ""})

@@ -21,6 +21,7 @@ from .._base import hosts_off
 from .._base.inventory import run_directory
 from .._base.values import plain
 from .._catalog.sources import ROLES, role_variables
+from .._host.fingerprints import Unchanged
 from .._rollout.engine import Engine
 from .._rollout.inventory.inputs import Inputs
 from .._rollout.inventory.staging import staging_call
@@ -28,6 +29,7 @@ from .._rollout.inventory.variables import Lazy
 from .._rollout.model import Entry, Plan, Values
 from .._rollout.run.record import Record
 from .._rollout.run.state import Run, selected
+from .._rollout.run.survey import Survey
 from .._rollout.steps.calls import Call
 from . import lock
 from .controller import Controller
@@ -54,11 +56,16 @@ class Site:
         self.views: dict[str, Inputs] = {}
         self.rendered: dict[tuple[str, str], list[Call]] = {}
         self.raw: dict[str, Values] = {}
-        # What validation has found in the inventory, once that is known.
-        self.checked: Values = {}
+        # The result of validation, once it has been judged in this process.
+        self.validated: Values = {}
+        self.surveyed: Survey | None = None
+        # Whether the certificates and services need no check while their last one is recent.
+        self.is_lenient = self.is_deployment = False
         for host in self.hosts if options else ():
             self.register(host, **options)
         self.run = self.new_run(record or Record())
+        for host, facts in self.run.record.facts.items():
+            self.register(host, **facts)
         flag = self.context(self.hosts[0]).flag
         # In check mode no call changes anything.
         self.checks = flag("ansible_check_mode")
@@ -85,6 +92,7 @@ class Site:
         self.inventory.variable_manager.set_nonpersistent_facts(host, facts)
         self.raw.pop(host, None)
         self.views.clear()
+        self.surveyed = None
 
     def variables(self, host: str, *roles: str) -> dict[str, t.Any]:
         """Those of a task in ``roles``, as templates."""
@@ -107,7 +115,7 @@ class Site:
     def context(self, host: str = "") -> Inputs:
         """Without a host, that of the first one which the platform manages."""
         if host not in self.views:
-            self.views[host] = self.inputs(host or self.inputs(self.hosts[0]).managed[0])
+            self.views[host] = self.inputs(host or [*self.inputs(self.hosts[0]).managed, *self.hosts][0])
         return self.views[host]
 
     def value(self, name: str, default: t.Any = None, host: str = "") -> t.Any:
@@ -142,6 +150,16 @@ class Site:
 
     def left_open(self, host: str) -> bool | None:
         return self.context().left_open(host)
+
+    def refused_options(self) -> list[str]:
+        return self.context().refused_options()
+
+    def survey(self) -> Survey:
+        self.surveyed = self.surveyed or self.context().deployed.survey()
+        return self.surveyed
+
+    def unchanged(self) -> Unchanged:
+        return self.context().unchanged(self.is_lenient)
 
     def plan(self, *objections: str) -> Plan:
         return self.of_run().plan(*objections)

@@ -9,7 +9,7 @@ import typing as t
 from ...module_utils._host.registry import RegistryError, RegistryImages
 from .._base import hosts_off
 from .._base.values import plain
-from .errors import NotPushed
+from .session import Answer
 from .site import Site
 
 
@@ -22,8 +22,11 @@ class Pushing:
     check_mode: bool = False
 
 
-def push(site: Site, show: t.Callable[[str], None]) -> None:
-    """Copies the images that the registry lacks. Raises NotPushed."""
+def push(site: Site, show: t.Callable[[str], None]) -> Answer:
+    """Copies the images that the registry lacks. `corrente` trusts validation if that has found all that it stages."""
+    staged = site.run.catalog.keys() - site.run.record.unchanged.tiers
+    if site.is_lenient and staged <= {tier for tier, _host in site.rendered}:
+        return {}
     for host in hosts_off.acting(site.inventory.groups.get("registry", [])):
         variables = site.inputs(host, "registry").variables
         listed = [{"tag": "latest", **each} for each in plain(variables["registry_images"])]
@@ -31,9 +34,10 @@ def push(site: Site, show: t.Callable[[str], None]) -> None:
         params.update(registry=variables["platform_registry"], ca_certificate=variables["platform_ca_certificate"])
         params.update(skopeo=variables["registry_skopeo"], source_authfile=variables["registry_source_authfile"])
         params.update(images=listed, in_use=[], timeout=15, copy_timeout=1800)
-        module = Pushing(plain(params), lambda warning: site.controller.warn(f"Warning: {warning}"))
+        module = Pushing(plain(params), lambda warning: site.controller.warn(f"Warning: {warning}"), site.checks)
         try:
             if listed:
                 RegistryImages(module, lambda each: show(f"Pushing {each.name}")).run()
         except RegistryError as error:
-            raise NotPushed(str(error)) from None
+            return {"failed": True, "msg": str(error)}
+    return {}

@@ -28,7 +28,7 @@ from .._catalog.sources import COLLECTION, ROLES
 IGNORED = re.compile(
     r"rollout_(?!keeper).*|(probe|image_scan|platform_canary|platform_leaf)_.*|registry_(images|locked|sources)"
     r"|platform_(restart|fast_path|module_cache|secure_logging|pki_dir|verified_backup|ca_certificate|inventory_source)"
-    r"|(platform_update|registry_build)_.*|backup_example_image|__site_in_full"
+    r"|(platform_update|registry_build)_.*|backup_example_image"
 )
 # The keys of an application that only its own release reads.
 OWN_KEYS: tuple[str, ...] = (*STEP_COMMANDS, "probe_session", "replicas")

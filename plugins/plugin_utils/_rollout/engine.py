@@ -1,39 +1,39 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sequence of a run, without any I/O. The engine gives the next call, and takes its answer.
+"""Runs a sequence of phases, and has those that lock, stage, plan and roll. sequences/deployment.py lists them.
 
-A run has five phases: open, plan, roll, finish and close. `deploy` and `roll_back` go through all of them. A playbook
-that has work of its own, such as setting up hosts, asks for one phase at a time, and the run's record is kept between
-them. The tests drive the engine against a model.
-
-Private to this collection.
+The engine does no I/O. It gives the next call, and takes its answer. Work that only Ansible can do is handed over:
+the run's record then says where the sequence stands, and the next process goes on from there.
 """
 
 from __future__ import annotations
 
 import dataclasses
 import json
+import types
 import typing as t
 
+from .._apps.tier import ROLE
 from .._base import hosts_off
 from .._base.playbook_options import names_in
+from .._host.fingerprints import Unchanged
 from .calls.answers import Answer, LockAnswer
 from .calls.requests import Calls, Planned, Progress, Together, on, on_host
 from .desired.reconciler import Reconciler
 from .model import Entry, HostStep, Plan, Turn, Values, outside_turns
 from .planning import maintenance, members, objections, release_tests, rollback, singletons
 from .run import aftermath
+from .run.place import Tasks, Work
 from .run.state import DONE, PROBE, UNCLEAR, Run
+from .run.survey import Survey
 from .steps import calls, hooks, results
 from .steps.calls import Call
 from .steps.steps import Step
-from .turns import points, restarts, turns
+from .turns import by_ansible, points, release, restarts, turns
 from .turns.parallel import Turns
 from .turns.release import Taker
 
-# A part of a phase. It returns the rounds of turns that follow it.
-Phase = t.Callable[[], Calls[t.Sequence[Turns]]]
+# A phase makes calls, or only decides. It returns the work that has to be done before the next one begins.
+Phase = t.Callable[[], Calls[t.Sequence[Work] | None] | t.Sequence[Work]]
 
 
 def at_once(generators: t.Sequence[Calls[None]]) -> Calls[None]:
@@ -60,6 +60,14 @@ class Platform(t.Protocol):
     def left_open(self, host: str) -> bool | None:
         """Whether a dead rollout has left temporary changes there. None if the host has to be asked."""
 
+    def refused_options(self) -> list[str]:
+        """Says what is wrong with the options that the run was given."""
+
+    def survey(self) -> Survey: ...
+
+    def unchanged(self) -> Unchanged:
+        """Compares the fingerprints of the inventory with those on the hosts."""
+
     def plan(self, *objections: str) -> Plan:
         """The ``objections`` refuse it, beside those that it finds itself."""
 
@@ -78,17 +86,21 @@ class Engine:
     probes: bool = True
     in_parallel: bool = True
     lock_hosts: t.Sequence[str] = ()
-    # All hosts of the platform that a dead rollout may have touched. By default ``hosts``.
+    # All hosts of the platform that the run may use. By default ``hosts``.
     everybody: t.Sequence[str] = ()
     # Whether the users and settings of clusters whose members stay are compared with the inventory too.
     compares_all: bool = False
-    # Whether the driver can hand turns with task files to Ansible.
-    hands_over: bool = False
-    probe_start: Values | None = None
+    # The hosts that have left Ansible's play after a failure. Nothing is staged there, so the plan refuses.
+    gone: t.Container[str] = ()
+    # Whether roles stage all members, so that Ansible shows the differences.
+    shows_differences: bool = False
     # For the report: the end of each host's journal, and what the probe has measured.
     journals: dict[str, str] = dataclasses.field(default_factory=dict)
     report: Values = dataclasses.field(default_factory=dict)
     warnings: list[str] = dataclasses.field(default_factory=list)
+
+    def __post_init__(self) -> None:
+        self.everybody = self.everybody or self.hosts
 
     @property
     def run(self) -> Run:
@@ -96,43 +108,41 @@ class Engine:
 
     @property
     def reconciler(self) -> Reconciler:
-        return Reconciler(self.run, self.everybody or self.hosts, self.platform.context, self.warnings)
+        return Reconciler(self.run, self.everybody, self.platform.context, self.warnings)
 
-    # Whole runs
+    # The sequence
 
-    def deploy(self) -> Calls[None]:
-        """Brings the members to what the inventory describes."""
-        yield from self.whole(self.stage(), deploys=True)
+    def proceed(self, phases: t.Sequence[Phase]) -> Calls[None]:
+        """Goes through the phases from where the run stands. It returns early when it has handed work to Ansible."""
+        record = self.run.record
+        place = record.place
+        place.handed = []
+        while not record.ending.get("findings") and (place.waiting or place.phases < len(phases)):
+            if not place.waiting:
+                place.phases += 1
+                begun = phases[place.phases - 1]()
+                work = (yield from begun) if isinstance(begun, types.GeneratorType) else begun
+                place.waiting = list(t.cast(t.Sequence[Work] | None, work) or ())
+            elif isinstance(due := place.waiting[0], list) and not all(turns.is_due(self.run, turn) for turn in due):
+                del place.waiting[0]
+            elif place.hand_over():
+                return
+            elif isinstance(due, list):
+                del place.waiting[0]
+                yield from self.take_together(due)
+        place.phases, place.waiting = 0, []
 
-    def roll_back(self, to: str = "") -> Calls[None]:
-        """Brings them to a kept release set, by default the last known good one that differs from what runs."""
-        yield from self.whole(self.recall(to))
+    def end(self, *problems: str) -> None:
+        """Leaves out the remaining phases of a run that has failed."""
+        self.run.record.problems += problems
+        self.run.record.ending = self.run.ending({})
 
-    def compare(self) -> Calls[Plan]:
-        """The plan of a deployment, in a dry run."""
-        yield from self.stage()
-        yield from self.plan()
-        return self.run.plan
-
-    def whole(self, read: Calls[None], deploys: bool = False) -> Calls[None]:
-        """``read`` finds out which release each member is to run."""
-        if not (yield from self.open(deploys)):
-            return
-        if self.run.succeeded():
-            has_work = any(tier not in self.run.record.unchanged.tiers for tier in self.tiers)
-            probing = [self.start_probe()] if self.probes and has_work else []
-            yield Together([self.read_and_plan(read), *probing])
-            yield Together([self.roll(), self.recall_tests()])
-            if deploys:
-                yield from self.resume()
-            yield from self.finish()
-        yield from self.close()
-
-    def read_and_plan(self, read: Calls[None]) -> Calls[None]:
-        yield from read
-        # A member that could not be staged would only be reported again, as one that did not answer.
-        if not self.run.record.problems:
-            yield from self.plan()
+    def end_if_failed(self) -> Calls[None]:
+        """Releases the lock of a run that has failed before it has changed a member. Nobody is notified."""
+        if not self.run.succeeded():
+            if "run" in self.run.record.rollout:
+                yield from self.unlock(**aftermath.for_lock_host(self.run))
+            self.end()
 
     def abort(self) -> Calls[None]:
         """After an interruption. Calls that are still under way end first, since the repair waits for them."""
@@ -146,47 +156,53 @@ class Engine:
 
     # The phases
 
-    def open(self, deploys: bool = False) -> Calls[bool]:
-        """Takes the lock, and undoes what a dead rollout has left. Returns whether it has the lock."""
+    def check_options(self) -> list[Work]:
+        if refused := self.platform.refused_options():
+            self.end(*refused)
+        return []
+
+    def open(self, deploys: bool = False) -> Calls[None]:
+        """Takes the lock, and undoes what a dead rollout has left. The run ends if either fails."""
         taken = {"state": "taken", "lock_hosts": self.lock_roots()}
         lock = LockAnswer((yield Call("rollout_lock", taken, host=self.keeper)))
         if not lock.held:
-            self.problem(results.without_lock(self.keeper, lock.values))
-            return False
+            self.end(results.without_lock(self.keeper, lock.values))
+            return
         self.note_lock(lock)
         generators = [self.admit(lock.deployed)] if deploys else []
-        for host in self.everybody or self.hosts:
+        for host in self.everybody:
             # What validation saw is old if a rollout has died since.
             generators.append(self.repair(host, lock.taken_over or self.platform.left_open(host)))
         yield Together(generators)
         if self.run.succeeded():
             yield from self.reconciler.load(lock.values.get("desired", {}))
             self.run.record.deploys_all = deploys and self.tiers.keys() == self.run.catalog.keys()
-            # What validation saw of a host that has missed a run is old too.
-            unchanged = self.run.record.unchanged
-            unchanged.tiers = [tier for tier in unchanged.tiers if tier not in self.run.out_of_line()]
-        return True
+        yield from self.end_if_failed()
 
-    def plan(self) -> Calls[None]:
-        """Plans from what staging has reported, and tries what can be tried without a change."""
-        yield from self.proceed([self.decide, self.turns_of(turns.dry_runs)])
+    def planning(self) -> list[Phase]:
+        """Lists the phases that lead from staged releases to a plan."""
+        return [self.test_releases, self.ask_hooks, *self.deciding()]
 
-    def roll(self) -> Calls[None]:
-        """After a failure nothing more is begun, and what was changed is rolled back."""
+    def deciding(self) -> list[Phase]:
+        """Plans, and tries what can be tried without a change."""
+        return [self.decide, self.turns_of(turns.dry_runs)]
+
+    def rolling(self) -> list[Phase]:
+        """Lists the phases that update the members. After a failure they begin nothing more, and roll back."""
         after_failure = map(self.turns_of, (turns.restaging, turns.restaged, turns.backward))
         rebuilding = [self.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
-        before = [self.require_probe, self.announce, self.move_singletons, *rebuilding]
-        yield from self.proceed([*before, self.forward, *after_failure, self.turns_of(restarts.stops)])
+        before: list[Phase] = [self.require_probe, self.announce, self.move_singletons, *rebuilding]
+        return [*before, self.forward, *after_failure, self.turns_of(restarts.stops)]
 
     def resume(self) -> Calls[None]:
         """Ends the holds of the applications that a deployment has started."""
         if not self.run.dry and self.run.succeeded():
-            asked = names_in(self.platform.context(self.keeper).variables.get("resume_apps"))
+            asked = names_in(self.variables.get("resume_apps"))
             yield from self.reconciler.open_site(resumed=restarts.to_resume(self.run, asked))
 
-    def maintain(self) -> Calls[None]:
-        """In place of `roll`: takes one host at a time through its maintenance."""
-        yield from self.proceed([self.require_probe, self.turns_of(maintenance.host_turns)])
+    def maintaining(self) -> list[Phase]:
+        """Takes one host at a time through its maintenance, in place of `rolling`."""
+        return [self.require_probe, self.turns_of(maintenance.host_turns)]
 
     def finish(self) -> Calls[None]:
         """Records the releases that passed, which a rollback leads to."""
@@ -236,36 +252,70 @@ class Engine:
 
     # Planning
 
-    def stage(self) -> Calls[None]:
-        tiers = [tier for tier in self.tiers if tier not in self.run.record.unchanged.tiers]
-        yield Together([self.read_members(host, tiers, self.staging) for host in self.hosts])
+    def stage(self) -> Calls[list[Work]]:
+        """Stages the tiers that have changed. Ansible stages those whose role has tasks of its own."""
+        record, survey = self.run.record, self.platform.survey()
+        due = [tier for tier in self.tiers if tier not in record.unchanged.tiers]
+        by_role = [tier for tier in due if self.needs_role(tier, survey)]
+        # Staging forgets what a member would roll back to, and another rollout may need that by now.
+        if due and record.place.has_handed and "run" in record.rollout and not self.run.dry:
+            lock = LockAnswer((yield calls.lock(self.run, "renewed")))
+            if not lock.held and not lock.lost:
+                self.end(lock.message)
+                return []
+        reading = []
+        for host in [host for host in self.hosts if host not in self.gone]:
+            waiting = iter([tier for tier in due if tier not in by_role])
+            # While nothing is served, a host pulls the images of two tiers at a time.
+            reading += [self.read_members(host, waiting, self.staging) for _lane in range(1 + survey.is_first)]
+        # The probe starts meanwhile, if all that it will ask for is served already.
+        if due and not by_role and all(map(survey.has_member, due)):
+            reading.append(self.start_probe())
+        yield Together(reading)
+        own: dict[str, list[Values]] = {}
+        for tier in by_role:
+            for host in self.run.present(tier):
+                own.setdefault(host, []).append(release.step(Step, self.tiers[tier]).as_dict())
+        return [Tasks("stage", list(own), f"stage {', '.join(by_role)}", {"steps": own})] if own else []
 
-    def stage_first(self, tiers: t.Sequence[str]) -> Calls[None]:
-        """In the first deployment. Nothing is served yet, so a host pulls the images of two tiers at a time."""
-        # A recovery holds the applications until their data are back.
-        tiers = [tier for tier in tiers if tier not in self.run.record.unchanged.tiers]
-        generators = []
-        for host in self.hosts:
-            waiting = iter(tiers)
-            generators += [self.read_members(host, waiting, self.staging) for _lane in range(2)]
-        yield Together(generators)
-        self.run.record.staged = list(tiers)
+    def needs_role(self, tier: str, survey: Survey) -> bool:
+        """Tells whether a tier is staged by its role. A service's release depends on what its hosts have."""
+        entry = self.tiers[tier]
+        is_known = bool(entry["calls"]) and survey.members.keys() >= set(self.run.present(tier))
+        return self.shows_differences or not (entry["role"] == ROLE or is_known)
 
     def staging(self, tier: str, host: str) -> t.Sequence[Call]:
         made = self.platform.staging(tier, host)
         # A dry run has not pulled the image that the further calls check.
         return [dataclasses.replace(made[0], dry=True)] if self.run.dry else made
 
-    def recall(self, to: str) -> Calls[None]:
-        def reading(tier: str, host: str) -> t.Sequence[Call]:
-            return [Call("release", {"state": "reported", "tier": tier, "root": self.root_of(host)})]
+    def reading(self, tier: str, host: str) -> Call:
+        """Asks what a member runs and has run."""
+        if self.run.catalog[tier]["remote"]:
+            return Call("kubernetes_release", {"state": "reported", "tier": tier}, host=host)
+        return Call("release", {"state": "reported", "tier": tier, "root": self.root_of(host)}, host=host)
+
+    def read_releases(self) -> Calls[None]:
+        def reading(tier: str, host: str) -> list[Call]:
+            return [self.reading(tier, host)]
 
         yield Together([self.read_members(host, list(self.tiers), reading) for host in self.hosts])
-        reported = members.without_hosts(members.collected(self.tiers, self.run.facts), self.run.off)
-        chosen, named = rollback.choose(reported, self.run.desired, to=to)
+
+    def recall(self) -> Calls[None]:
+        """Chooses the release that each member is rolled back to."""
+        yield Together([self.read_releases(), self.start_probe()])
+        reported = self.platform.context(self.keeper).reported
+        asked = self.flag("rollback_failed_only"), str(self.variables.get("rollback_to") or "")
+        chosen, named = rollback.choose(reported, self.run.desired, *asked)
         self.run.record.rollout.update(named)
         for host in self.hosts:
             self.platform.note(host, rollback.member_facts(self.tiers, reported, self.run.desired, chosen, host))
+
+    def recall_restarts(self) -> Calls[None]:
+        """Takes each member of a host that has maintenance due for one that restarts."""
+        yield from self.read_releases()
+        for host in self.hosts:
+            self.platform.note(host, maintenance.restart_facts(self.run, host))
 
     def read_members(
         self,
@@ -282,11 +332,22 @@ class Engine:
                 return
             if answer.failed:
                 self.problem(f"{tier} on {host}: {answer.message}")
-            else:
-                self.platform.note(host, {f"{self.tiers[tier]['prefix']}_release": answer.values})
+            self.platform.note(host, {f"{self.tiers[tier]['prefix']}_release": answer.values})
 
-    def decide(self) -> Calls[t.Sequence[Turns]]:
-        """Ansible has asked the questions that need task files."""
+    def test_releases(self) -> list[Work]:
+        """Tests the releases that require it on a copy of the data, or reads the result."""
+        if not any(entry["update"]["tested"] for entry in self.tiers.values()):
+            return []
+        due = release_tests.due(self.tiers, self.platform.context(self.keeper).reported)
+        return [Tasks("release_tests", self.everybody, "test the release", {"due": due})] if due else []
+
+    def ask_hooks(self) -> list[Work]:
+        """Hands over the plan's questions that have task files: the gate of a cluster, and who leads."""
+        own = by_ansible.questions(self.tiers, self.platform.context(self.keeper).reported)
+        return [Tasks("ask_hooks", list(own), "check the clusters that will change", {"steps": own})] if own else []
+
+    def decide(self) -> Calls[None]:
+        """Asks the gates, and makes the plan."""
 
         def ask(host: str, asked: t.Iterable[Step]) -> Calls[None]:
             for step in asked:
@@ -311,42 +372,41 @@ class Engine:
             record.apply("", self.platform.relatives())
         record.watcher = turns.prober(self.run, self.hosts) if self.probes else ""
         yield Planned(plan)
-        return []
 
     # Rolling
 
     def start_probe(self) -> Calls[None]:
-        self.probe_start = yield Call("probe_program", {"do": "start"})
+        """Starts it unless it runs. Nothing reads its measurements until `require_probe` has named a prober."""
+        record = self.run.record
+        if self.probes and not self.run.dry and not record.prober and record.probe_failure is None:
+            started = Answer((yield Call("probe_program", {"do": "start"})))
+            record.probe_failure = started.message if started.failed else ""
 
-    def require_probe(self) -> Calls[t.Sequence[Turns]]:
-        """No running member is changed unless the probe watches. It may have started before the hosts' set-up."""
+    def require_probe(self) -> Calls[None]:
+        """Lets no running member change unless the probe watches."""
         record = self.run.record
         if not record.watcher or record.prober or self.run.stopped():
-            return []
-        if self.probe_start is None:
-            yield from self.start_probe()
-        started = Answer(self.probe_start or {})
-        if started.failed:
+            return
+        yield from self.start_probe()
+        if record.probe_failure:
             advice = "Fix that, or do without the probe by rollout_probe: false."
-            self.problem(f"The probe did not start, so nothing was rolled: {started.message}\n{advice}")
+            self.problem(f"The probe did not start, so nothing was rolled: {record.probe_failure}\n{advice}")
             record.outcomes[PROBE, record.watcher] = UNCLEAR
         else:
             record.prober = record.watcher
             yield Call("probe_program", {"do": "baseline"})
-        return []
 
-    def announce(self) -> Calls[t.Sequence[Turns]]:
+    def announce(self) -> Calls[None]:
         """Writes the record of what should run, before the first change."""
         run = self.run
         if run.dry or "run" not in run.record.rollout:
-            return []
+            return
         if not run.apart:
             run.record.checked = [tier for tier in self.tiers if tier not in run.record.unchanged.alone]
         if not run.stopped():
             intention = aftermath.intention(run)
             notes = {"intention": intention} if intention else {}
             yield from self.reconciler.announce(points.attempting(run), **notes)
-        return []
 
     def move_singletons(self) -> Calls[t.Sequence[Turns]]:
         if "run" not in self.run.record.rollout:
@@ -354,41 +414,19 @@ class Engine:
         return (yield from singletons.move(self.reconciler, self.tiers))
 
     def rebuilds(self, run: Run) -> list[Turn]:
-        """Only a deployment rebuilds what a host has missed, and only Ansible can run the hook."""
-        is_due = self.hands_over and not (run.stopped() or run.dry or run.apart or run.back_to)
+        """Returns the turns that rebuild what a host has missed. Only a deployment does that."""
+        is_due = not (run.stopped() or run.dry or run.apart or run.back_to)
         return restarts.rebuilds(run, restarts.needed_by_plan(run)) if is_due else []
 
-    def forward(self) -> Calls[t.Sequence[Turns]]:
-        """New certificates are no reason to bring users and indexes to what the inventory asks for."""
-        yield from ()
+    def forward(self) -> list[Turns]:
+        """Returns the turns of the plan. New certificates are no reason to bring users and indexes up to date."""
         return turns.forward(self.run, not self.run.apart, self.in_parallel, self.compares_all)
 
     def turns_of(self, find: t.Callable[[Run], t.Sequence[Turn]]) -> Phase:
-        """A stage whose turns come one after another."""
+        """Makes a phase whose turns come one after another."""
+        return lambda: [[turn] for turn in find(self.run)]
 
-        def stage() -> Calls[t.Sequence[Turns]]:
-            yield from ()
-            return [[turn] for turn in find(self.run)]
-
-        return stage
-
-    def proceed(self, stages: t.Sequence[Phase]) -> Calls[None]:
-        """Ends early at turns that need task files. Once Ansible has taken those, the same phase goes on from there."""
-        place = self.run.record.place
-        place.handed = []
-        while place.rounds or place.stages < len(stages):
-            if not place.rounds:
-                place.rounds = list((yield from stages[place.stages]()))
-                place.stages += 1
-            elif not all(turns.is_due(self.run, turn) for turn in place.rounds[0]):
-                del place.rounds[0]
-            elif self.hands_over and place.hand_over():
-                return
-            else:
-                yield from self.take_round(place.rounds.pop(0))
-        place.stages = 0
-
-    def take_round(self, together: Turns) -> Calls[None]:
+    def take_together(self, together: Turns) -> Calls[None]:
         by_tier: dict[str, list[Turn]] = {}
         for turn in together:
             by_tier.setdefault(turn.tier, []).append(turn)
@@ -423,7 +461,7 @@ class Engine:
         return result
 
     def recall_tests(self) -> Calls[None]:
-        """Beside a rollback, which must not wait for the backup host."""
+        """Warns if the test of a release has found its rollback unsafe. The rollback does not wait for that."""
         hosts = hosts_off.acting(self.groups.get("backup", ()))
         if not hosts or not self.run.back_to:
             return
@@ -485,15 +523,31 @@ class Engine:
         if not self.run.record.prober:
             return
         away = {*self.run.silent(), *self.run.record.silent}
-        witnesses = [host for host in self.run.witnesses() if host in (self.everybody or self.hosts)]
+        witnesses = [host for host in self.run.witnesses() if host in self.everybody]
         yield Together([read_journal(host) for host in witnesses if host not in away])
         self.report = yield Call("probe_program", {"do": "stop"})
         if self.report.get("failed"):
             self.problem(f"What users noticed is not known: {self.report['msg']}")
 
     @property
+    def measured(self) -> Values:
+        return {} if self.report.get("failed") else self.report
+
+    @property
+    def variables(self) -> Values:
+        return self.platform.context(self.keeper).variables
+
+    @property
     def groups(self) -> Values:
-        return dict(self.platform.context(self.keeper).variables.get("groups", {}))
+        return dict(self.variables.get("groups", {}))
+
+    @property
+    def only(self) -> str:
+        """Returns the one tier that the run is about, if there is one."""
+        return str(self.variables.get("rollout_only") or "")
+
+    def flag(self, name: str) -> bool:
+        return self.platform.context(self.keeper).flag(name)
 
     def problem(self, text: str) -> None:
         self.run.record.problems.append(text)

@@ -1,13 +1,29 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One finding in place of all the secrets and images that the first run of site.yml creates. Pure."""
+"""One finding in place of all the secrets and images that the first run of site.yml creates."""
 
 from __future__ import annotations
 
+import os
 import typing as t
 
+from ansible import context
+
+from .._catalog.sources import ROLES
 from .findings import Findings
 from .images import waits_for_images
 from .wording import quantity
+
+
+def is_asked_for() -> bool:
+    """Tells whether validation is the whole run, as with `corrente doctor`."""
+    return "novacorrente.platform.validate" in context.CLIARGS.get("args", ())
+
+
+def only_checks(variables: t.Mapping[str, object]) -> bool:
+    """Tells whether no secret and no image is needed after this validation, or they are created first."""
+    playbooks = {os.path.realpath(name) for name in context.CLIARGS.get("args", ())}
+    own = os.path.realpath(os.path.join(ROLES, "..", "playbooks", "validate.yml"))
+    return is_asked_for() or playbooks == {own} or bool(variables.get("__validate_before_secrets"))
 
 
 def before_first_run(findings: Findings, stated: t.Container[str], may_pass: bool) -> Findings:

@@ -59,3 +59,9 @@ def report(findings: t.Sequence[Finding], every_host: t.Collection[str] = (), ti
             if text:
                 lines.append(f"  {label + ':':<9} {text}")
     return "\n".join(lines)
+
+
+def refusal_of(result: t.Mapping[str, t.Any]) -> str:
+    """Returns the message of a task whose validation has found errors."""
+    codes = dict.fromkeys(finding["code"] for finding in result["findings"] if finding["level"] == ERROR)
+    return f"{result['msg'].removesuffix('.')}, listed above; nothing has been changed: {', '.join(codes)}"

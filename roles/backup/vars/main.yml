@@ -194,13 +194,6 @@ __backup_escrow: >-
   {{ lookup('novacorrente.platform.state', 'archives') | combine({'secrets': found.secrets}) | to_json(sort_keys=true) }}
 __backup_inventory: "{{ lookup('novacorrente.platform.state', 'inventory') }}"
 __backup_vault: "{{ __backup_inventory }}/group_vars/all/vault.yml"
-# No lookup of Ansible reads a binary file.
-__backup_escrow_hasher: import hashlib, sys; print(hashlib.sha256(open(sys.argv[1], "rb").read()).hexdigest())
-__backup_escrow_checksum: >-
-  {{ lookup('ansible.builtin.pipe', [ansible_playbook_python, '-c', __backup_escrow_hasher, __backup_escrow_local] | map('quote') | join(' '))
-     if __backup_escrow_local is ansible.builtin.exists else 'none' }}
-__backup_escrow_due: "{{ groups['backup'] | map('extract', hostvars, ['__backup_escrow_found', 'rc']) | select('defined') | select | list | length > 0 }}"
-__backup_escrow_local: "{{ platform_pki_dir }}/escrow-{{ (__backup_escrow | hash('sha256'))[:16] }}.age"
 
 __backup_later_packages:
   names: "{{ __backup_packages if 'backup' in group_names else [] }}"

@@ -17,12 +17,15 @@ from ansible.errors import AnsibleError
 from ....module_utils._release.model import NEW
 from ..._apps import known_clusters, left_data, ownership, relatives
 from ..._apps.inventory import Applications, former_clusters, reported_by
+from ..._apps.leftovers import fact_of, leftovers
 from ..._apps.load import clusters_of
 from ..._apps.records import data_names_of
 from ..._backup import sharing
 from ..._base.playbook_options import names_in
+from ..._catalog.catalog import managed_hosts
 from ..model import Plan, Values
 from ..planning.objections import HELD
+from ..run.survey import Survey
 from .variables import Variables
 
 
@@ -53,13 +56,35 @@ class Deployed:
     def is_resumed(self, name: str) -> bool:
         return bool({name, "all"} & set(self.option("resume_apps")))
 
-    @functools.cached_property
+    @property
     def held(self) -> list[str]:
         """The applications that have to stay stopped. Before the lock is taken, only validation has asked."""
         if self.inputs.run.record.is_loaded:
             return self.inputs.run.held(self.option("resume_apps"))
         marked = {name for report in self.reports.values() for name in report.get("held", ())}
         return [name for name in self.inputs.catalog if name in marked and not self.is_resumed(name)]
+
+    def survey(self) -> Survey:
+        inputs, members = self.inputs, {}
+        hostvars, is_limited = inputs.raw["hostvars"], bool(inputs.left_out)
+        for host in inputs.managed:
+            if "tiers" in (found := inputs.inspected(host).get("applications", {})):
+                members[host] = [*found["tiers"], *found.get("apps", ())]
+        own = {host: hostvars.raw_get(host) for host in inputs.groups["all"]}
+        managed = managed_hosts(inputs.catalog, inputs.groups)
+        return Survey(
+            members,
+            is_first=not is_limited and all(members.get(host) == [] for host in inputs.managed),
+            readdressed=[host for host in inputs.managed if inputs.inspected(host).get("former_address")],
+            others=[host for host in own if host not in managed and host not in inputs.left_out],
+            clusters=[] if is_limited else self.cluster_names(),
+            leftovers=leftovers(inputs.catalog, {host: fact_of(own[host]) for host in own}),
+            left_in_clusters=[name for host in own for name in own[host].get("__app_kubernetes_removed", ())],
+            is_narrowed=self.is_narrowed(),
+            former=self.former(),
+            clusters_before=self.cluster_lists(has_ended=False),
+            clusters_after={} if is_limited else self.cluster_lists(has_ended=True),
+        )
 
     def former(self) -> dict[str, left_data.Former]:
         """The new list of data without an owner, for each host that has another."""

@@ -21,14 +21,15 @@ from ....module_utils._host.converged import SERVICES
 from ..._apps import relatives
 from ..._apps.records import data_names_of
 from ..._apps.spec import SHAPING
-from ..._base import hosts_off
+from ..._base import hosts_off, playbook_options
 from ..._base.addresses import addresses
 from ..._base.values import plain
+from ..._catalog.catalog import managed_hosts
 from ..._host import fingerprints
 from ..lock import checkout, holder
 from ..model import HostStep, Plan, Turn, Values, outside_turns
 from ..planning import members, plan, rollback, updating
-from ..run.state import concerned
+from ..run.state import concerned, selected
 from ..steps import calls, steps
 from ..turns import by_ansible
 from .deployed import Deployed
@@ -59,6 +60,12 @@ class Inputs(Variables):
         catalog = {tier: {**entry, "hosts": hosts_off.present(entry["hosts"])} for tier, entry in self.catalog.items()}
         return fingerprints.skipped(catalog, wanted, seen, restart, only, self.deployed.held)
 
+    def refused_options(self) -> list[str]:
+        """Says what was given by `-e` or --limit and cannot work."""
+        needed = hosts_off.present(managed_hosts(self.catalog, self.groups))
+        missing = sorted(self.left_out.intersection(needed))
+        return playbook_options.refused(self.variables, list(selected(self.catalog)), missing)
+
     @functools.cached_property
     def deployed(self) -> Deployed:
         return Deployed(self)
@@ -80,10 +87,6 @@ class Inputs(Variables):
         job = {"awx_user_name": self.variables.get("awx_user_name")}
         update = str(self.raw.get("__update", {}).get("image", ""))
         return lambda deployed: checkout.admit(inventory, applications, holder.name(job), overwrites, deployed, update)
-
-    def inspected(self, host: str) -> Values:
-        """What validation has found on a host. A result has no templates."""
-        return t.cast(Values, self.raw["hostvars"].raw_get(host).get("validate_asked", {}))
 
     def left_open(self, host: str) -> bool | None:
         """Whether validation has found temporary changes there. None if the host has to be asked."""

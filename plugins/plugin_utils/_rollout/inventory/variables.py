@@ -52,6 +52,10 @@ class Variables:
     def flag(self, name: str, default: bool = False) -> bool:
         return bool(boolean(self.variables.get(name, default), strict=False))
 
+    def inspected(self, host: str) -> Values:
+        """Returns what validation has found on a host. A result has no templates."""
+        return t.cast(Values, self.raw["hostvars"].raw_get(host).get("validate_asked", {}))
+
     @functools.cached_property
     def catalog(self) -> Catalog:
         return catalog_of(self.raw, self.templar)

@@ -94,11 +94,16 @@ def version() -> str:
     return ""
 
 
+def process(pid: int) -> int:
+    """Returns the process that lives as long as the run: a command that has started the playbook, or else this one."""
+    return int(os.environ.get(HELD_BY) or pid)
+
+
 def described(pid: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """The option `holder` of the module rollout_lock."""
-    pid = int(os.environ.get(HELD_BY) or pid)
-    process = {"machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
-    return {**person(), "person": name(variables), "version": version(), **process}
+    pid = process(pid)
+    own = {"machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
+    return {**person(), "person": name(variables), "version": version(), **own}
 
 
 def new_run() -> str:

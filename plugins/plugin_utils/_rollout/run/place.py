@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where the engine stands in a phase, so that it can go on after Ansible has taken turns with task files.
-
-Private to this collection.
-"""
+"""Records where a run stands in its sequence, so that another process can go on after Ansible has run its tasks."""
 
 from __future__ import annotations
 
@@ -13,6 +10,23 @@ from ..model import Turn, Values
 from ..steps import steps
 
 
+@dataclasses.dataclass(frozen=True)
+class Tasks:
+    """A call that only Ansible can answer: playbooks/internal/tasks/NAME.yml on some hosts, which reads it as `handed`.
+
+    ``purpose`` ends the sentence "Running Ansible to".
+    """
+
+    name: str
+    hosts: t.Sequence[str]
+    purpose: str = ""
+    options: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
+
+
+# What a phase leaves to be done: tasks, or turns that are taken at the same time.
+Work = Tasks | list[Turn]
+
+
 def needs_tasks(turn: Turn) -> bool:
     own = [*turn.steps, *turn.undrain, *turn.withdraw, *turn.always]
     if any(step.hook or isinstance(step, steps.Work) for step in own):
@@ -20,29 +34,35 @@ def needs_tasks(turn: Turn) -> bool:
     return turn.revert is not None and needs_tasks(turn.revert)
 
 
+def needs_ansible(work: Work) -> bool:
+    return isinstance(work, Tasks) or any(map(needs_tasks, work))
+
+
 @dataclasses.dataclass
 class Place:
-    # How many stages of the phase have begun, and the rounds that are left of the last one.
-    stages: int = 0
-    rounds: list[list[Turn]] = dataclasses.field(default_factory=list)
-    # The rounds that Ansible has to take now.
-    handed: list[list[Turn]] = dataclasses.field(default_factory=list)
+    # How many phases have begun, and what is left of the last one. Both are reset when the sequence has ended.
+    phases: int = 0
+    waiting: list[Work] = dataclasses.field(default_factory=list)
+    # What Ansible has to do now, and whether it has had anything to do in this run.
+    handed: list[Work] = dataclasses.field(default_factory=list)
+    has_handed: bool = False
 
     def hand_over(self) -> bool:
-        """Takes the next rounds for as long as they need task files. Returns whether there were any."""
-        while self.rounds and any(map(needs_tasks, self.rounds[0])):
-            self.handed.append(self.rounds.pop(0))
+        """Hands the waiting work to Ansible for as long as it needs that. Returns whether there was any."""
+        while self.waiting and needs_ansible(self.waiting[0]):
+            self.handed.append(self.waiting.pop(0))
+            self.has_handed = True
         return bool(self.handed)
 
-    def as_dict(self) -> dict[str, t.Any]:
-        found: dict[str, t.Any] = {"stages": self.stages}
-        for name in ("rounds", "handed"):
-            found[name] = [[turn.as_dict() for turn in together] for together in getattr(self, name)]
-        return found
+    def as_dict(self) -> dict[str, object]:
+        def encoded(work: Work) -> object:
+            return vars(work) if isinstance(work, Tasks) else [turn.as_dict() for turn in work]
+
+        return {**vars(self), "waiting": list(map(encoded, self.waiting)), "handed": list(map(encoded, self.handed))}
 
     @classmethod
     def from_dict(cls, given: Values) -> Place:
-        found = cls(given["stages"])
-        for name in ("rounds", "handed"):
-            setattr(found, name, [list(map(Turn.from_dict, together)) for together in given[name]])
-        return found
+        def decoded(name: str) -> list[Work]:
+            return [Tasks(**work) if "name" in work else list(map(Turn.from_dict, work)) for work in given[name]]
+
+        return cls(given["phases"], decoded("waiting"), decoded("handed"), given["has_handed"])

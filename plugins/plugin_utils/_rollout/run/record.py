@@ -23,7 +23,7 @@ from ..._host.fingerprints import Unchanged
 from .place import Place
 
 # The fields that an event replaces.
-REPLACED = ("rollout", "prober", "probes_early", "locked", "relatives", "orders", "former", "narrowed")
+REPLACED = ("relatives", "orders")
 # The fields whose keys are pairs.
 PAIRED = ("begun", "outcomes", "gates", "logs", "kept")
 
@@ -50,21 +50,18 @@ class Record:
     # The host in whose name the probe has to run, by the plan, and that in whose name it runs.
     watcher: str = ""
     prober: str = ""
-    # Whether it has started before the set-up of the hosts.
-    probes_early: bool = False
-    # When the lock was taken.
-    locked: float = 0.0
+    # Why it has not started. Empty if it has, and None before the first try.
+    probe_failure: str | None = None
+    # Whether validation has passed.
+    is_valid: bool = False
+    # What Run.ending has returned, once the run has ended.
+    ending: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     unchanged: Unchanged = dataclasses.field(default_factory=Unchanged)
-    # The tiers that the engine has staged in a playbook, so that their roles need not run.
-    staged: list[str] = dataclasses.field(default_factory=list)
     # The groups of applications that are one release, and the `order` that each application states.
     relatives: list[list[str]] = dataclasses.field(default_factory=list)
     orders: dict[str, int] = dataclasses.field(default_factory=dict)
     # By application, those that share its data.
     sharing: dict[str, Group] = dataclasses.field(default_factory=dict)
-    # By host, the list of data without an owner that it has to get.
-    former: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    narrowed: bool = False
     # The answer of checkout.admit.
     admitted: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     # By tier and host, the images of the releases that are left after the last known good one was recorded.
@@ -97,12 +94,7 @@ class Record:
         if "facts" in event:
             self.facts.setdefault(host, {}).update(event["facts"])
         self.sharing.update(event.get("sharing", {}))
-        self.admitted.update(event.get("admitted", {}))
-        for tier, images in event.get("kept", {}).items():
-            self.kept[tier, host] = images
         self.tests.update(event.get("tests", {}))
-        if "unchanged" in event:
-            self.unchanged = Unchanged(**event["unchanged"])
         for tier, lines in event.get("logs", {}).items():
             self.logs.setdefault((tier, host), lines)
         if "begins" in event:

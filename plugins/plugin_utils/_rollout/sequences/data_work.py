@@ -16,14 +16,14 @@ from ....module_utils._release.model import NEW
 from ..._apps.records import data_names_of
 from ..._backup import holds
 from ..._backup.options import Options
-from ..._backup.stores import RestorePlan
+from ..._backup.stores import Backups, RestorePlan
 from ..._base.values import plain
 from ..._catalog.catalog import Catalog
 from ..calls.answers import Answer, ProgramAnswer
 from ..calls.requests import Calls, Together, on
 from ..desired import intent, operations
 from ..desired.reconciler import Reconciler
-from ..engine import Engine
+from ..engine import Engine, Phase
 from ..model import Turn, Values
 from ..planning import rollback
 from ..run.state import DONE, RESTARTED, Run
@@ -44,6 +44,9 @@ class Stores(t.Protocol):
 
     @property
     def catalog(self) -> Catalog: ...
+
+    @property
+    def backups(self) -> Backups: ...
 
     def plan(self, tiers: t.Sequence[str], only: str) -> RestorePlan: ...
 
@@ -68,7 +71,7 @@ class DataWork:
 
     @property
     def hosts(self) -> t.Sequence[str]:
-        return self.engine.everybody or self.engine.hosts
+        return self.engine.everybody
 
     @property
     def applications(self) -> list[str]:
@@ -84,15 +87,10 @@ class DataWork:
 
     # The sequence
 
-    def sequence(self) -> Calls[None]:
-        """Goes from the first check to the open site. It ends early at turns that need task files, as `roll` does."""
+    def phases(self) -> list[Phase]:
+        """Lists the phases from the first check to the open site."""
         rebuilding = [self.engine.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
-        starting = [self.start, self.engine.turns_of(restarts.refills)]
-        yield from self.engine.proceed([self.first_stage, *rebuilding, *starting, self.open])
-
-    def first_stage(self) -> Calls[t.Sequence[Turns]]:
-        yield from self.replace()
-        return []
+        return [self.replace, *rebuilding, self.start, self.engine.turns_of(restarts.refills), self.open]
 
     def replace(self) -> Calls[None]:
         """Checks, holds the applications, and exchanges the data. If they are whole, the operation is `starting`."""
@@ -140,11 +138,9 @@ class DataWork:
         return restarts.in_cluster(entry, operation, host)
 
     def reading(self, name: str, host: str) -> Call:
-        if self.run.catalog[name]["remote"]:
-            return Call("kubernetes_release", {"state": "reported", "tier": name}, host=host)
-        return Call("release", {"state": "reported", "tier": name, "root": self.engine.root_of(host)}, host=host)
+        return self.engine.reading(name, host)
 
-    def open(self) -> Calls[t.Sequence[Turns]]:
+    def open(self) -> Calls[None]:
         """Lets visitors in, even if a member has not started: the data are whole, and a deployment fixes the rest."""
         if operation := self.starting:
             yield Together([self.record_as_good(operation, host) for host in self.hosts])
@@ -152,7 +148,6 @@ class DataWork:
             yield from self.reconciler.open_site(only_own=True, resumed=resumed)
             if operation.replaced and not self.stores.options.recovers:
                 yield from self.back_up_restored(operation.stores)
-        return []
 
     def back_up_restored(self, stores: t.Sequence[str]) -> Calls[None]:
         """It follows the opening, so that it does not slow down the start of the applications."""

@@ -17,9 +17,11 @@ import typing as t
 
 from ....module_utils._base.tree import read_file
 from ..._base.inventory import run_directory
-from ..model import REVERT, HostStep, Turn, Values
+from ..model import REVERT, Entry, HostStep, Turn, Values
+from ..planning.members import Reported
 from ..steps import steps
 from ..steps.steps import Step
+from . import turns
 from .parallel import Turns
 from .release import Taker
 
@@ -70,6 +72,15 @@ def items_of(turn: Turn, host: str, results: t.Sequence[Values], who: str, share
         if shared and not results and item["tier"]:
             del item["tier"], item["prefix"]
         found.append({**item, "position": position, "back": at.turn.goes_back})
+    return found
+
+
+def questions(catalog: t.Mapping[str, Entry], reported: Reported) -> dict[str, list[Values]]:
+    """Returns by host the steps with task files whose answers the plan needs."""
+    found: dict[str, list[Values]] = {}
+    for host, asked in turns.questions(catalog, reported).items():
+        if items := [item_of(step, f"{step.tier} on {host}") for step in asked if step.hook]:
+            found[host] = items
     return found
 
 

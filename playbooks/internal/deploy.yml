@@ -1,0 +1,8 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+# A deployment of the secrets and images as they are. It needs all hosts, unless roll_call.yml has come before it.
+- name: Deploy
+  import_playbook: run.yml
+  vars:
+    rollout_sequence: deployment
+    options_no_tier: this playbook is about all tiers, and rolling_update.yml updates one

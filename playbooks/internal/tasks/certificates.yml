@@ -1,0 +1,20 @@
+---
+# SPDX-License-Identifier: GPL-3.0-or-later
+- name: Provide the certificates
+  vars: {service_told_later: true, tier: "{{ service | default('') }}"}
+  block:
+    - name: Begin to install the packages of a new host
+      ansible.builtin.include_tasks: packages.yml
+      when: inventory_hostname in handed.new
+
+    - name: Issue certificates on the controller
+      ansible.builtin.include_role: {name: novacorrente.platform.tls, rolespec_validate: false}
+
+    - name: Save the CA on the hosts
+      ansible.builtin.import_tasks: ../../../roles/tls/tasks/state_save.yml
+
+    # The plan decides what a host that does not answer means.
+    - name: Let the hosts renew their certificates
+      ansible.builtin.import_tasks: service.yml
+      vars: {service: tls, service_tasks: renewal, tier: certificates}
+      ignore_unreachable: true

@@ -1,0 +1,34 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Tells the backup hosts how a drill starts the releases that a deployment has made."""
+
+from __future__ import annotations
+
+import json
+
+from ansible.template import Templar
+
+from .._base import hosts_off
+from .._copies import drills
+from .._copies.inventory import Original
+from .site import Site
+
+
+def renew(site: Site) -> list[str]:
+    """Returns warnings, because the release has succeeded. The role backup does the same where it has run."""
+    inventory = site.inventory
+    hosts = hosts_off.present(inventory.groups.get("backup", ()))
+    if not hosts or not site.run.plan["changes"] or not site.run.record.unchanged.services:
+        return []
+
+    def original_of(name: str) -> Original:
+        host = min(inventory.catalog[name]["hosts"])
+        return Original(name, host, inventory.hostvars, inventory.loader, Templar(inventory.loader))
+
+    unchanged, names = site.run.record.unchanged.tiers, list(site.context().deployed.applications.outlines)
+    entries, warnings = drills.entries_of(names, original_of, inventory.catalog, unchanged)
+    request = json.dumps({"do": "drill", "applications": entries})
+    for host in hosts:
+        answer = site.session(host).module("app_copy", {"do": "drill", "request": request})
+        if answer.get("failed"):
+            warnings.append(drills.not_renewed(f"{host} does not answer." if answer.get("lost") else answer["msg"]))
+    return list(warnings)

@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the phases of a sequence by its name, which a playbook gives as `rollout_sequence`."""
+
+from __future__ import annotations
+
+import json
+
+from .._backup.inventory import Stores
+from .._base import hosts_off
+from .._rollout.engine import Engine, Phase
+from .._rollout.run.place import Tasks, Work
+from .._rollout.sequences import deployment, restore
+from .._rollout.sequences.data_rollback import DataRollback
+from .._rollout.sequences.ending import Ending
+from .._rollout.sequences.recovery import Recovery
+from .._rollout.sequences.set_up import SetUp
+from .._rollout.sequences.validation import Validation
+from .site import Site
+
+# A restore goes on without its controller, so Ctrl-C must not release the lock.
+OUTLIVING = ("restore", "rollback with data")
+
+
+def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
+    """Some are parts of a run, for a playbook that has plays of its own in between."""
+    match name:
+        case "deployment":
+            return deployment.deployment(engine)
+        case "validation":
+            return Validation(engine, deploys=engine.flag("__validate_deploys")).phases()
+        case "one tier":
+            return deployment.one_tier(engine)
+        case "rolling update":
+            return [*Validation(engine).phases(), *deployment.one_tier(engine)]
+        case "rollback":
+            return deployment.rollback(engine)
+        case "plan" | "quick plan":
+            return deployment.plan(engine, inspects=name != "plan")
+        case "move":
+            return deployment.move(engine, json.loads(engine.variables["__move_old"]["stdout"])["moved"])
+        case "renewal":
+            return deployment.renewal(engine)
+        case "escrow":
+            ending = Ending(engine)
+            return [*deployment.opening(engine), lambda: ending.store_secrets(True, with_records=True), ending.close]
+        case "cleaning":
+            return [*deployment.opening(engine), engine.read_releases, *Ending(engine).phases()]
+        case "opening":
+            return deployment.opening(engine)
+        case "set-up":
+            return SetUp(engine).phases()
+        case "services":
+            return [SetUp(engine).provide_services]
+        case "staging":
+            return [engine.stage, *engine.planning()]
+        case "restarts":
+            return [engine.recall_restarts, engine.ask_hooks, *engine.deciding()]
+        case "rolling":
+            return engine.rolling()
+        case "maintenance":
+            return engine.maintaining()
+        case "closing":
+            return Ending(engine).phases()
+    return phases_on_data(name, site, engine)
+
+
+def phases_on_data(name: str, site: Site, engine: Engine) -> list[Phase]:
+    inputs = site.context()
+    stores = Stores(inputs.raw, inputs.templar)
+    given = engine, stores, "".join(hosts_off.acting(inputs.groups.get("backup", ()))), site.checks
+    match name:
+        case "recovery":
+            return Recovery(*given).building()
+        case "end of recovery":
+            return Recovery(*given).starting_again()
+        case "rebuild":
+            return Recovery(*given).rebuilding()
+
+    def confirm() -> list[Work]:
+        if name == "restore" and (refused := restore.refusal(stores, site.value("platform_name"))):
+            engine.end(refused)
+        return []
+
+    def read_facts() -> list[Work]:
+        """Lets the hosts tell which data their applications have."""
+        return [Tasks("facts", engine.everybody, options={"as_root": True})]
+
+    if name == "restore":
+        sharing = inputs.deployed.sharing() if stores.options.app else {}
+        work = restore.Restore(*given, home=site.value("backup_home", host=given[2]), sharing=sharing).phases()
+    else:
+        work = data_rollback_of(site, engine).phases()
+    return [confirm, *deployment.opening(engine), read_facts, *work, *Ending(engine).phases()]
+
+
+def data_rollback_of(site: Site, engine: Engine) -> DataRollback:
+    inputs = site.context()
+    host = "".join(hosts_off.acting(inputs.groups.get("backup", ())))
+    app, point = str(site.value("rollback_app") or ""), str(site.value("rollback_point") or "")
+    stores, sharing = Stores(inputs.raw, inputs.templar), inputs.deployed.sharing()
+    return DataRollback(engine, stores, host, site.checks, app=app, point=point, sharing=sharing)

@@ -1,0 +1,38 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Describes what a run has found on the hosts, as far as that decides how they are set up."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+
+@dataclasses.dataclass(frozen=True)
+class Survey:
+    # By host that validation has asked, the tiers and applications that have a member there.
+    members: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
+    # Whether no host has a member, and no --limit hides one.
+    is_first: bool = False
+    # The hosts whose members were started for another address, and those of the inventory that are in no tier.
+    readdressed: t.Sequence[str] = ()
+    others: t.Sequence[str] = ()
+    # The clusters that the inventory or the hosts know. Empty with --limit.
+    clusters: t.Sequence[str] = ()
+    # By host, the `members` and the timers of `jobs` that the inventory no longer has.
+    leftovers: t.Mapping[str, t.Mapping[str, t.Sequence[str]]] = dataclasses.field(default_factory=dict)
+    # The applications that a cluster has and the inventory no longer has there.
+    left_in_clusters: t.Sequence[str] = ()
+    # Whether an application that goes on has fewer services or data than its old release.
+    is_narrowed: bool = False
+    # By host, the lists that it has to get: the data without an owner, and the clusters before and after the rollout.
+    former: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
+    clusters_before: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
+    clusters_after: t.Mapping[str, object] = dataclasses.field(default_factory=dict)
+
+    @property
+    def empty(self) -> list[str]:
+        """Returns the hosts on which nothing of the platform runs."""
+        return [host for host, names in self.members.items() if not names]
+
+    def has_member(self, tier: str) -> bool:
+        return any(tier in names for names in self.members.values())

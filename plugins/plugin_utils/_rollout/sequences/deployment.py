@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""States a deployment, and the shorter runs that have some of its phases.
+
+`corrente`, the playbooks and the simulation all run these lists. A phase decides for itself whether it has work.
+"""
+
+from __future__ import annotations
+
+from ..engine import Engine, Phase
+from .ending import Ending
+from .set_up import SetUp
+from .validation import Validation
+
+
+def deployment(engine: Engine) -> list[Phase]:
+    """Brings the hosts and all members to what the inventory describes."""
+    set_up, ending = SetUp(engine), Ending(engine)
+    return [
+        *Validation(engine, deploys=True).phases(),
+        set_up.check_images,
+        set_up.ask_clusters,
+        *opening(engine, deploys=True),
+        set_up.record_lists,
+        *set_up.phases(defers_monitoring=True),
+        set_up.ask_other_hosts,
+        set_up.announce_leftovers,
+        engine.stage,
+        set_up.install_other_packages,
+        *engine.planning(),
+        *engine.rolling(),
+        engine.resume,
+        set_up.finish_clusters,
+        set_up.remove_leftovers,
+        set_up.forget_clusters,
+        set_up.provide_services,
+        *ending.phases(deploys=True),
+        ending.record_converged,
+    ]
+
+
+def one_tier(engine: Engine) -> list[Phase]:
+    """Rolls out the tier `rollout_only` on hosts that are set up."""
+    rollout = [engine.stage, *engine.planning(), *engine.rolling()]
+    return [SetUp(engine).check_images, *opening(engine, deploys=True), *rollout, *Ending(engine).phases()]
+
+
+def rollback(engine: Engine) -> list[Phase]:
+    """Returns to a kept release set, by default the last known good one that differs from what runs."""
+    rollout = [engine.recall, engine.ask_hooks, *engine.deciding(), *engine.rolling(), engine.recall_tests]
+    return [*opening(engine), *rollout, *Ending(engine).phases()]
+
+
+def plan(engine: Engine, inspects: bool = False) -> list[Phase]:
+    """Shows what a deployment would change. If it ``inspects`` the hosts first, it skips what has not changed."""
+    set_up, checks = SetUp(engine), Validation(engine)
+    reading: list[Phase] = [checks.inspect, set_up.compare] if inspects else []
+    leftovers = [set_up.read_facts, set_up.announce_leftovers, set_up.ask_clusters]
+    rollout = [engine.stage, *engine.planning(), engine.end_if_failed]
+    return [checks.load_authority, engine.check_options, *reading, *leftovers, *rollout]
+
+
+def opening(engine: Engine, deploys: bool = False) -> list[Phase]:
+    """Takes the lock. The CA is loaded under it, since another run may have changed it."""
+    checks = Validation(engine)
+    return [checks.begin, engine.check_options, lambda: engine.open(deploys), checks.load_authority]
+
+
+def move(engine: Engine, has_moved: bool) -> list[Phase]:
+    """Locks the new server of a move and sets it up. The role move then switches, and a deployment follows."""
+    set_up = [] if has_moved else SetUp(engine).phases()
+    return [*opening(engine, deploys=True), *set_up, engine.end_if_failed]
+
+
+def renewal(engine: Engine) -> list[Phase]:
+    """Issues the certificates that are due, and hands them to the members."""
+    return [*opening(engine), *SetUp(engine).phases(), engine.stage, *engine.planning(), *engine.rolling()]

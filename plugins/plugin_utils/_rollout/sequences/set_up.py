@@ -1,0 +1,196 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Has the phases that set up hosts and services. Ansible runs their roles, and only where something has changed."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import typing as t
+
+from ..calls.requests import Calls, Together
+from ..engine import Engine, Phase
+from ..run.place import Tasks, Work
+from ..run.state import Run
+from ..run.survey import Survey
+from ..steps.calls import Call
+
+LISTS = "/var/lib/platform-applications"
+WRITE = "umask 022 && mkdir -p {folder} && cd {folder} && cat >{name}.new && sync {name}.new && mv {name}.new {name}"
+
+
+@dataclasses.dataclass
+class SetUp:
+    engine: Engine
+
+    @property
+    def run(self) -> Run:
+        return self.engine.run
+
+    @property
+    def survey(self) -> Survey:
+        return self.engine.platform.survey()
+
+    @property
+    def hosts(self) -> t.Sequence[str]:
+        return self.engine.everybody
+
+    @property
+    def changed(self) -> list[str]:
+        """Returns the hosts whose system differs from that of the last run that succeeded."""
+        return [host for host in self.hosts if host not in self.run.record.unchanged.systems]
+
+    @property
+    def is_due(self) -> bool:
+        """Tells whether a host has changed, or the certificates and services have to be checked."""
+        return not self.run.record.unchanged.services
+
+    @property
+    def is_first(self) -> bool:
+        return self.survey.is_first and not self.run.dry and not self.run.apart
+
+    # Before the lock
+
+    def check_images(self) -> list[Work]:
+        """Stops the run where a new image is vulnerable or unsigned."""
+        return [Tasks("image_gate", self.hosts, "scan new images")] if self.engine.flag("image_scan_gate") else []
+
+    def ask_clusters(self) -> list[Work]:
+        """Finds the applications that will be removed from clusters. Firewalls stay open for their pods until then."""
+        if self.engine.only or not (clusters := self.survey.clusters):
+            return []
+        return [Tasks("ask_clusters", self.hosts[:1], "ask the clusters", {"clusters": clusters})]
+
+    # Before the rollout
+
+    def record_lists(self) -> Calls[None]:
+        """Tells each host which data have lost their application, and which clusters are about to get one."""
+        yield from self.write("former.json", self.survey.former)
+        yield from self.write("clusters.json", self.survey.clusters_before)
+
+    def write(self, name: str, by_host: t.Mapping[str, object]) -> Calls[None]:
+        """Leaves a host that does not answer to the plan."""
+
+        def on_host(host: str) -> Calls[None]:
+            command = WRITE.format(folder=LISTS, name=name)
+            answer = yield Call(command=command, host=host, given=json.dumps(by_host[host]))
+            if answer.get("failed") and not answer.get("lost"):
+                self.engine.problem(f"{LISTS}/{name} on {host}: {answer['msg']}")
+
+        yield Together([on_host(host) for host in by_host if host in self.hosts])
+
+    def phases(self, defers_monitoring: bool = False) -> list[Phase]:
+        """Provides what the tiers need. A deployment ``defers_monitoring`` while there is nothing to monitor."""
+
+        def configure() -> Calls[list[Work]]:
+            return self.configure(monitors=not (defers_monitoring and self.is_first))
+
+        return [self.compare, self.watch, self.issue_certificates, configure]
+
+    def compare(self) -> list[Work]:
+        self.run.record.unchanged = self.engine.platform.unchanged()
+        return []
+
+    def watch(self) -> Calls[None]:
+        """Starts the probe if hosts change while an edge serves. If that fails, it is started again after the plan."""
+        if not self.engine.probes or not is_watched(self.run, self.survey, self.hosts):
+            return
+        if not (yield Call("probe_program", {"do": "start"})).get("failed"):
+            now = (yield Call("probe_program", {"do": "baseline", "hosts_change": True})).get("time", 0)
+            self.run.record.prober = self.hosts[0]
+            self.run.record.times.append({"begin": now, "end": now, "tiers": [], "unavailable": []})
+
+    def issue_certificates(self) -> list[Work]:
+        """Lets a new host install its packages meanwhile."""
+        found: list[Work] = []
+        if moved := self.survey.readdressed:
+            found.append(Tasks("address", moved, "follow a change of address"))
+        if self.is_due:
+            purpose = f"set up {', '.join(self.changed)}" if self.changed else "check the certificates and services"
+            new = [host for host in self.changed if host in self.survey.empty and not self.run.dry]
+            found.append(Tasks("certificates", self.hosts, purpose, {"new": [] if self.run.apart else new}))
+        return found
+
+    def configure(self, monitors: bool) -> Calls[list[Work]]:
+        """Compares again, since a new certificate changes a host. Without a change it only pushes images."""
+        if self.is_due:
+            self.compare()
+        if self.is_due:
+            options = {"changed": self.changed, "systems": [] if self.run.apart else self.changed, "monitors": monitors}
+            return [Tasks("hosts", self.hosts, options=options)]
+        if (answer := (yield Call("push"))).get("failed"):
+            self.engine.problem(f"Nothing was changed. {answer['msg']}")
+            yield from self.engine.end_if_failed()
+        return []
+
+    def read_facts(self) -> list[Work]:
+        """Asks all hosts which applications they have, for a plan. Validation may have shown that none is left over."""
+        if self.engine.only or not self.changed:
+            return []
+        return [Tasks("facts", [*self.hosts, *self.survey.others], "look for removed applications")]
+
+    def ask_other_hosts(self) -> list[Work]:
+        """Reads the facts of the hosts in no tier. The last application of one may have been removed."""
+        return [Tasks("facts", others)] if self.is_due and (others := self.survey.others) else []
+
+    def announce_leftovers(self) -> Calls[None]:
+        lines = []
+        for host, left in self.survey.leftovers.items():
+            names = ", ".join(sorted({*left["members"], *left["jobs"]}))
+            lines.append(f"{names}: removed from {host}. The data stay.")
+        if lines:
+            yield Call("say", {"lines": lines, "plain": True})
+
+    def install_other_packages(self) -> list[Work]:
+        """Uses the time in which the first members start. Staging needs all processors, and the gates mostly wait."""
+        return [Tasks("packages_rest", self.hosts)] if self.is_first else []
+
+    # After the rollout
+
+    def finish_clusters(self) -> list[Work]:
+        """Restricts pods to the edge, which is updated after them, and removes the applications that are left over."""
+        if not self.survey.clusters or not self.run.succeeded():
+            return []
+        return [Tasks("finish_clusters", self.hosts[:1], options={"unrestricted": unrestricted(self.run)})]
+
+    def remove_leftovers(self) -> list[Work]:
+        """Waits for the rollout's success: the edge has dropped the routes by then, and no rollback needs them."""
+        survey = self.survey
+        if not self.run.succeeded() or not (survey.leftovers or survey.left_in_clusters or survey.is_narrowed):
+            return []
+        names = [*(name for left in survey.leftovers.values() for name in left["members"]), *survey.left_in_clusters]
+        gone = [name for name in dict.fromkeys(names) if name not in self.run.catalog]
+        # Each firewall may have a rule for them.
+        hosts = list(dict.fromkeys([*self.hosts, *survey.leftovers]))
+        providers = []
+        for name, entry in self.run.catalog.items() if gone or survey.is_narrowed else ():
+            if entry["offers"] and "settle" in entry["hooks"]:
+                providers.append({"name": name, "role": entry["role"], "host": entry["hosts"][0]})
+        options = {"left": survey.leftovers, "gone": gone, "providers": providers}
+        return [Tasks("remove_apps", hosts, "remove applications and their rights", options)]
+
+    def forget_clusters(self) -> Calls[None]:
+        """Keeps the list after a failure, which may have left applications in a cluster."""
+        if self.run.succeeded():
+            yield from self.write("clusters.json", self.survey.clusters_after)
+
+    def provide_services(self) -> list[Work]:
+        """Provides what needs the tiers: public certificates are ordered through the edge, and backups log in."""
+        if not self.is_due:
+            return []
+        options = {"changed": self.changed, "is_first": self.is_first, "succeeded": self.run.succeeded()}
+        return [Tasks("services", self.hosts, options=options)]
+
+
+def is_watched(run: Run, survey: Survey, hosts: t.Iterable[str]) -> bool:
+    """Tells whether some of the hosts are about to be set up while an edge serves visitors."""
+    edges = [name for name, entry in run.catalog.items() if entry["kind"] == "edge"]
+    serves = any(map(survey.has_member, edges)) and not survey.readdressed
+    return serves and not run.dry and not run.apart and not set(hosts) <= set(run.record.unchanged.systems)
+
+
+def unrestricted(run: Run) -> list[str]:
+    """Returns the applications whose pods can be restricted to the edge, now that all its members are updated."""
+    remote = {name: entry["hosts"][0] for name, entry in run.catalog.items() if entry["remote"]}
+    if not remote or run.dry or run.silent() or not run.succeeded():
+        return []
+    return [name for name, host in remote.items() if run.staged(name, host).get("unrestricted")]
