@@ -12,7 +12,6 @@ import time
 
 from ...plugins.module_utils._base import docker as engine
 from ...plugins.module_utils._base.inert import inert
-from ...plugins.module_utils._base.redaction import SHORTEST, forms_of
 from ..backup_base.containers import docker
 from ..backup_base.settings import Failure
 from . import gateway, pages
@@ -119,10 +118,8 @@ class Release:
         return self.redacted(text).strip()[-3000:]
 
     def redacted(self, text: str) -> str:
-        secrets = [self.place.password]
-        for name, content in self.files.items():
-            secrets += content.splitlines() if name.startswith("secrets/shared/") else []
-        return inert(text, forms_of(secret for secret in secrets if len(secret) >= SHORTEST))
+        secrets = [content for name, content in self.files.items() if name.startswith("secrets/shared/")]
+        return inert(text, [self.place.password, *secrets])
 
     def exit_status(self, timeout: float) -> int | None:
         """None if it still runs after that time. Raises Failure before it has filled the disk."""

@@ -8,17 +8,15 @@ Private to this collection.
 
 from __future__ import annotations
 
-import json
 import os
 import re
 import stat
 import typing as t
-import urllib.parse
 
 from .inert import inert
 from .tree import list_files, read_file
 
-# Shorter values than this are words that occur everywhere, unless they are all that is in a file.
+# A shorter word in a secret file is taken for a setting, such as `yes`, unless it is all that the file has.
 SHORTEST = 6
 
 
@@ -35,14 +33,6 @@ def values_of(content: str) -> set[str]:
     return {value for value in found if len(value) >= SHORTEST or [value] == lines}
 
 
-def forms_of(values: t.Iterable[str]) -> list[str]:
-    """The values, and each as JSON and addresses write it. The longest is first."""
-    found = set()
-    for value in values:
-        found |= {value, json.dumps(value)[1:-1], urllib.parse.quote(value, safe="", errors="surrogateescape")}
-    return sorted(found, key=len, reverse=True)
-
-
 def secrets_below(root: str) -> list[str]:
     """All secret values of the platform on this host, those of earlier releases too."""
     found = set()
@@ -53,7 +43,7 @@ def secrets_below(root: str) -> list[str]:
                 if not os.path.islink(path) and ("/secrets/mounted/" in path or not os.stat(path).st_mode & stat.S_IROTH):
                     found |= values_of((read_file(path) or b"").decode("utf-8", "replace"))
     # A value that is part of the path is public.
-    return forms_of(value for value in found if value not in root)
+    return [value for value in found if value not in root]
 
 
 def shown(log: str, root: str) -> str:

@@ -22,6 +22,7 @@ import typing as t
 
 from .._base import certificate_series
 from .._base.https import Answer
+from .._base.inert import hide_secrets
 from .._base.public_names import outcome, resolve, resolve_ipv6, visit
 from .._base.tree import Owner, TreeFile, read_file, write_file
 from .certificate_users import RenewalError, read_json, run, write_json
@@ -144,7 +145,7 @@ class PublicCertificates:
                 order = Order(pem, self.settings.directory, *validity(pem))
                 obtained.append(name)
             except RenewalError as error:
-                order.error = self.without_secrets(essence(str(error)))
+                order.error = essence(hide_secrets(str(error), map(str, self.settings.dns_credentials.values())))
             save_order(name, order)
         return obtained, skipped
 
@@ -232,11 +233,6 @@ class PublicCertificates:
             private_file(work, "credentials", "".join(f"{key} = '''{value}'''\n" for key, value in credentials.items()))
         plugin = f"dns-{provider}"
         return ["--authenticator", plugin, f"--{plugin}-credentials", path, f"--{plugin}-propagation-seconds", str(self.settings.dns_seconds)]
-
-    def without_secrets(self, text: str) -> str:
-        for value in map(str, self.settings.dns_credentials.values()):
-            text = text.replace(value, "********") if len(value) > 3 else text
-        return text
 
     def wanted_files(self) -> dict[str, bytes]:
         """By server, the certificate that covers it and expires last."""

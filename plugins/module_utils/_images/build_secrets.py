@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives BuildKit the secrets of a build, and keeps them out of its output and its image."""
+"""Gives BuildKit the secrets of a build, and keeps them out of its image."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from .layers import GZIP_MAGIC
 from .layouts import BLOCK
 
 Secrets = t.Mapping[str, str]
-MASK = "********"
 # A shorter value, such as a user's name, may be in an image by chance.
 SHORTEST_SEARCHED = 16
 
@@ -25,14 +24,6 @@ def handed_over(secrets: Secrets) -> tuple[list[str], dict[str, str]]:
         options.append(f"--secret=id={name},env=PLATFORM_BUILD_SECRET_{number}")
         variables[f"PLATFORM_BUILD_SECRET_{number}"] = value
     return options, variables
-
-
-def masked(line: str, secrets: Secrets) -> str:
-    """BuildKit prints a value of several lines with a prefix before each."""
-    parts = [part.strip() for value in secrets.values() for part in value.splitlines()]
-    for part in sorted(filter(None, parts), key=len, reverse=True):
-        line = line.replace(part, MASK)
-    return line
 
 
 def first_in(read: t.Callable[[int], bytes], values: t.Mapping[str, bytes]) -> str:

@@ -18,6 +18,7 @@ import typing as t
 
 from .._base import docker
 from .._base.files import Json, text_of
+from .._base.inert import hide_secrets
 from . import build_secrets, kept, layers
 from .errors import ImageError
 
@@ -73,7 +74,7 @@ def run(
     try:
         timer.start()
         for line in process.stdout or ():
-            if text := build_secrets.masked(line.decode(errors="replace").rstrip(), variables or {}):
+            if text := hide_secrets(line.decode(errors="replace").rstrip(), (variables or {}).values()):
                 last.append(text)
                 show(text)
         process.wait()

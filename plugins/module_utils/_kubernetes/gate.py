@@ -13,7 +13,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, excerpt, forms_of, values_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice, excerpt, values_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL, UNKNOWN, WAIT, Evaluation, Question, Reason
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import (
@@ -256,7 +256,7 @@ def without_secrets(api: Api, labels: t.Mapping[str, str], pods: t.Sequence[Obje
     named = {each["valueFrom"]["secretKeyRef"]["name"] for each in variables if "secretKeyRef" in each.get("valueFrom", {})}
     secrets = [*api.find("Secret", labels), *filter(None, (api.get("Secret", name) for name in named))]
     texts = [base64.b64decode(data) for each in secrets for key, data in (each.get("data") or {}).items() if not key.endswith((".cfg", ".lua", ".gz"))]
-    values = forms_of(value for text in texts for value in values_of(text.decode(errors="replace")))
+    values = [value for text in texts for value in values_of(text.decode(errors="replace"))]
     for state in ended:
         state["message"] = inert(state["message"], values)
 

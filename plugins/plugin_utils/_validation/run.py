@@ -16,6 +16,7 @@ import typing as t
 
 from ansible.errors import AnsibleActionFail
 
+from ...module_utils._base.inert import hide_secrets
 from ...module_utils._base.tunnel import divert
 from .._apps.build import image_name
 from .._apps.image import pinned
@@ -73,7 +74,6 @@ from .superseded import check_superseded
 from .tiers import tiers_of
 from .timeouts import check_timeouts
 from .vip_advice import name_the_ways
-from .wording import scrub
 from .zones import check_zones
 
 
@@ -127,7 +127,8 @@ class Validation:
             self.findings = [finding for finding in self.findings if not waits_for_images(finding)]
         for finding in self.findings:
             for field in ("message", "value", "accepted", "fix"):
-                setattr(finding, field, scrub(getattr(finding, field), secrets))
+                if text := getattr(finding, field):
+                    setattr(finding, field, hide_secrets(text, secrets))
             finding.fix = finding.fix and for_this_user(finding.fix)
         errors, warnings = count_levels(self.findings)
         return {

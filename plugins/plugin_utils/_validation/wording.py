@@ -36,14 +36,6 @@ def type_name(value: t.Any) -> str:
     return "null" if value is None else type(value).__name__
 
 
-def scrub(text: str | None, secrets: t.Iterable[str]) -> str | None:
-    """Take secrets out of a text, for the case that one was built into another value."""
-    if text:
-        for secret in sorted((s for s in secrets if len(s) >= 6), key=len, reverse=True):
-            text = text.replace(secret, "<secret>")
-    return text
-
-
 def quantity(count: int, noun: str) -> str:
     return f"{count} {noun}" if count == 1 else f"{count} {noun}s"
 

@@ -59,7 +59,7 @@ def test_the_build_gets_the_value_and_a_new_one_builds_nothing(tmp_path, token):
 @pytest.mark.parametrize(
     ("command", "message"),
     [
-        ("printf denied: && cat npm.token && false", "denied:********"),
+        ("printf denied: && cat npm.token && false", "denied:<secret>"),
         ("cp npm.token /result", "contains the value of build.secrets.npm.token"),
     ],
 )

@@ -3,10 +3,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import scrub, show
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import show
 
 
-def test_secrets_are_taken_out_of_other_texts() -> None:
-    assert scrub("redis://:abcdefgh@h", ["abcdefgh", ""]) == "redis://:<secret>@h"
+def test_a_secret_is_shown_by_its_length() -> None:
     assert show("hello", True) == "<secret, 5 characters>"
-    assert scrub(None, ["x"]) is None
