@@ -122,6 +122,8 @@ class PlannedMember(t.TypedDict):
     why: str
     stays: str
     broken: t.NotRequired[bool]
+    # The parts of `why`, each with the fields of a Change.
+    changes: t.NotRequired[list[dict[str, str]]]
 
 
 class PlannedTier(t.TypedDict):
@@ -148,6 +150,7 @@ class Plan(t.TypedDict):
     tiers: dict[str, PlannedTier]
     text: str
     table: list[str]
+    notes: t.NotRequired[list[str]]
 
 
 @dataclasses.dataclass(frozen=True)
