@@ -12,9 +12,8 @@ import pytest
 from ansible.plugins.loader import callback_loader
 from plays import run_playbook, write_files
 
-from ansible_collections.novacorrente.platform.plugins.callback.progress import Course, Step, about, clock
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.timeline import timed
 
-PLAN = {"tiers": {"mongodb": {"roll": ["data2", "data3", "data1"], "together": False}, "minio": {"roll": ["data1", "data2"], "together": True}}}
 PLAYBOOK = """
 - name: Roll
   hosts: data2:data1
@@ -77,11 +76,11 @@ def rollouts(tmp_path_factory):
 def test_steps_are_shown_and_written(rollouts):
     lines, text = rollouts
     assert [line.partition("] ")[2] for line in lines[:5]] == [
-        "mongodb data2 (1 of 2): drain",
-        "mongodb data2 (1 of 2): switch",
-        "mongodb data1 (2 of 2): drain ... about 10 s left",
-        "mongodb data1 (2 of 2): switch ... about 10 s left",
-        "mongodb data1 (2 of 2): roll back",
+        "mongodb data2: drain",
+        "mongodb data2: switch",
+        "mongodb data1: drain",
+        "mongodb data1: switch",
+        "mongodb data1: roll back",
     ]
     assert lines[0].startswith("[03:1")
     assert "planted-secret" not in text
@@ -108,22 +107,8 @@ def test_a_run_without_a_rollout_is_silent(tmp_path):
     assert not (tmp_path / "progress").exists()
 
 
-def test_what_is_left_follows_from_the_members_that_are_done():
-    course = Course(PLAN)
-    assert course.left(("mongodb", "data2"), 0.0) is None
-    course.note(Step(("mongodb", "data2"), "drain", 0.0, 10.0))
-    course.note(Step(("mongodb", "data2"), "switch", 10.0, 40.0))
-    # Two more of MongoDB, and MinIO's members at once.
-    assert course.left(("mongodb", "data3"), 40.0) == 120.0
-    course.note(Step(("mongodb", "data3"), "drain", 40.0, 50.0))
-    assert course.left(("mongodb", "data3"), 50.0) == 110.0
-    assert course.position(("mongodb", "data3")) == "2 of 3"
-    assert course.left(("api", "app1"), 50.0) is None and course.position(("api", "app1")) == ""
-
-
 def test_times_for_a_person():
-    assert [clock(0), clock(192), clock(6000)] == ["00:00", "03:12", "100:00"]
-    assert [about(3), about(44), about(200)] == ["about 10 s left", "about 40 s left", "about 3 min left"]
+    assert [timed("a", seconds) for seconds in (-1, 192, 6000)] == ["[00:00] a", "[03:12] a", "[100:00] a"]
 
 
 def test_the_report_is_told_where_the_steps_are(monkeypatch):
