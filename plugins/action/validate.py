@@ -11,38 +11,20 @@ from ansible import constants as C
 from ansible import context
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result, short_output
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import remember
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import (
-    for_scripts,
-    summary,
-    warning_line,
-)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import remember, warnings_text
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import for_scripts, summary
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.run import Validation
 
 
 def is_asked_for() -> bool:
-    """Whether validation is the whole run, as with `corrente doctor`."""
-    return "novacorrente.platform.validate" in context.CLIARGS.get("args", ())
-
-
-def only_checks(task_vars: dict[str, t.Any]) -> bool:
-    """Whether no secret and no image is needed after this validation, or they are created first."""
-    playbooks = {os.path.realpath(name) for name in context.CLIARGS.get("args", ())}
+    """Tells whether validation is the whole run, as with `corrente doctor`."""
+    given = context.CLIARGS.get("args", ())
     own = os.path.realpath(os.path.join(ROLES, "..", "playbooks", "validate.yml"))
-    return is_asked_for() or playbooks == {own} or bool(task_vars.get("__validate_before_secrets"))
-
-
-def not_yet_shown(lines: list[str]) -> list[str]:
-    """Notes them as shown. A run may validate several times, as a recovery does."""
-    shown = run.recall("warnings") or []
-    new = [line for line in lines if line not in shown]
-    run.note("warnings", [*shown, *new])
-    return new
+    return "novacorrente.platform.validate" in given or set(map(os.path.realpath, given)) == {own}
 
 
 class ActionModule(ActionBase):
@@ -64,7 +46,9 @@ class ActionModule(ActionBase):
             },
             required_together=[("checked", "preflight")],
         )
-        validation = Validation(task_vars, self._templar, self._loader, only_checks(task_vars))
+        # No secret and no image is needed after such a validation, or they are created first.
+        only_checks = is_asked_for() or bool(task_vars.get("__validate_before_secrets"))
+        validation = Validation(task_vars, self._templar, self._loader, only_checks)
         if args["checked"] is not None:
             result.update(validation.with_hosts(args["checked"], args["preflight"]))
         elif not args["fail"] and (checked := run.recall("checked")):
@@ -73,17 +57,16 @@ class ActionModule(ActionBase):
             result.update(checked)
         else:
             result.update(validation.of_inventory(args["tiers"], args["online"]))
-        final, text = validation.findings, result["report"]
+        final, inventory = validation.findings, task_vars.get("inventory_dir") or ""
         errors, warnings = result["error_count"], result["warning_count"]
         if args["fail"]:
             run_result.note(findings=for_scripts(result["findings"]))
-            if errors or is_asked_for() or not short_output.is_on():
+            text = f"\n{result['report']}\n"
+            if not errors and not is_asked_for():
+                text = warnings_text(final, inventory, short_output.is_on(), every_host=result["hosts"])
+            if text:
                 colour = "COLOR_ERROR" if errors else "COLOR_WARN" if warnings else "COLOR_OK"
-                if not errors and not not_yet_shown([text]):
-                    text = text.partition("\n")[0]
-                self._display.display(f"\n{text}\n", color=C.config.get_config_value(colour))
-            elif lines := not_yet_shown([warning_line(finding) for finding in final if not finding.accepted_risk]):
-                self._display.display(inert("\n".join(lines)), color=C.config.get_config_value("COLOR_WARN"))
+                self._display.display(text, color=C.config.get_config_value(colour))
             if errors:
                 codes = ", ".join(dict.fromkeys(finding.code for finding in final if finding.level == ERROR))
                 result.update(failed=True, msg=f"{summary(final)}, listed above; nothing has been changed: {codes}")
@@ -92,5 +75,5 @@ class ActionModule(ActionBase):
                     for name in ("findings", "hosts", "stoppable", "inputs", "applications", "report"):
                         result.pop(name)
             elif not self._task.check_mode:
-                remember(final, task_vars.get("inventory_dir") or "")
+                remember(final, inventory)
         return result

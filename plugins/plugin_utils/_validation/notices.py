@@ -1,22 +1,30 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Protections that new projects have and an inventory has not decided on. Each is reported once.
+"""Remembers which warnings a checkout has shown. Later runs name them in one line.
 
-Private to this collection.
+A notice of a protection that the inventory has not decided on is reported only once.
 """
 
 from __future__ import annotations
 
 import contextlib
+import hashlib
 import os
 import pathlib
+import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.places import HIDDEN
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
+from ...module_utils._base.inert import inert
+from .._base.inventory import run_directory
+from .._base.places import HIDDEN
+from .._state import run
+from .codes import WARNING
+from .findings import Finding, Findings
+from .report import heading, in_full, warning_line
 
 CODE = "PROTECTION_OFF"
+DOCTOR = "`corrente doctor`"
 
 
 class Notice(t.NamedTuple):
@@ -47,8 +55,8 @@ NOTICES = (
 )
 
 
-def marker(inventory: str, variable: str) -> pathlib.Path:
-    return pathlib.Path(inventory, HIDDEN, "notices", variable)
+def marker(inventory: str, name: str) -> pathlib.Path:
+    return pathlib.Path(inventory, HIDDEN, "notices", name)
 
 
 def check_protections(findings: Findings, stated: t.Container[str], inventory: str) -> None:
@@ -73,11 +81,49 @@ def check_missing_images(findings: Findings, waiting: t.Iterable[t.Mapping[str, 
             findings.add(CODE, message, variable=variable, value="not set", fix=f"{fix} This is shown once.")
 
 
+def name_of(finding: Finding) -> str:
+    """Names a warning's marker. It stays the same if only a number changes, such as the days that are left."""
+    if finding.code == CODE:
+        return str(finding.variable)
+    about = [finding.variable, sorted(finding.hosts), re.sub(r"\d+", "", finding.message)]
+    return f"{finding.code}-{hashlib.sha256(ascii(about).encode()).hexdigest()[:12]}"
+
+
+def is_known(finding: Finding, inventory: str) -> bool:
+    """Tells whether an earlier run has shown the warning. A marker names the run that has written it."""
+    with contextlib.suppress(OSError):
+        return bool(inventory) and marker(inventory, name_of(finding)).read_text("utf-8") != run_directory()
+    return False
+
+
+def warnings_text(
+    findings: t.Sequence[Finding],
+    inventory: str,
+    short: bool,
+    doctor: str = DOCTOR,
+    every_host: t.Collection[str] = (),
+) -> str:
+    """Words the findings of a validation that has passed. ``inventory`` is the inventory's directory.
+
+    Warnings of earlier runs share one line, and those that this run has shown are left out. The text may be empty.
+    """
+    shown = run.recall("warnings") or []
+    due = [finding for finding in findings if not finding.accepted_risk and name_of(finding) not in shown]
+    run.note("warnings", [*shown, *map(name_of, due)])
+    new = [finding for finding in due if not is_known(finding, inventory)]
+    lines = [] if short else heading(findings)
+    if codes := dict.fromkeys(finding.code for finding in due if finding not in new):
+        lines.append(f"Warnings: {', '.join(codes)}. {doctor} explains them.")
+    lines += [warning_line(finding) if short else in_full(finding, every_host) for finding in new]
+    return inert("\n".join(lines))
+
+
 def remember(shown: t.Iterable[Finding], inventory: str) -> None:
-    """An inventory that cannot be written to gets the notice again."""
+    """Notes the warnings as shown. An inventory that cannot be written to gets them in full again."""
     for finding in shown:
-        if inventory and finding.code == CODE:
-            path = marker(inventory, str(finding.variable))
+        if inventory and finding.level == WARNING and not finding.accepted_risk:
+            path = marker(inventory, name_of(finding))
             with contextlib.suppress(OSError):
                 path.parent.mkdir(parents=True, exist_ok=True)
-                path.touch()
+                with path.open("x", encoding="utf-8") as stream:
+                    stream.write(run_directory())

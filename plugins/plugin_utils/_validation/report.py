@@ -26,12 +26,6 @@ def summary(findings: t.Sequence[Finding]) -> str:
     return f"{quantity(errors, 'error')} and {quantity(warnings, 'warning')}"
 
 
-def accepted_risks(findings: t.Iterable[Finding]) -> list[str]:
-    """One line, or none."""
-    codes = dict.fromkeys(finding.code for finding in findings if finding.accepted_risk)
-    return [f"Accepted risks: {', '.join(codes)}"] if codes else []
-
-
 def warning_line(finding: Finding) -> str:
     """The problem and its fix, for the short output."""
     hosts = f" on {', '.join(finding.hosts)}" if finding.hosts else ""
@@ -44,18 +38,25 @@ def for_scripts(findings: t.Iterable[t.Mapping[str, t.Any]]) -> list[dict[str, t
     return [{key: finding[key] for key in keys} for finding in findings]
 
 
-def report(findings: t.Sequence[Finding], every_host: t.Collection[str] = (), title: str = "Validation") -> str:
-    """The findings for a person, errors first. Those whose risk is accepted share one line."""
-    lines = [f"{title}: {summary(findings)}.", *accepted_risks(findings)]
-    for finding in findings:
-        if finding.accepted_risk:
-            continue
-        hosts = ""
-        if finding.hosts:
-            hosts = " on all hosts" if len(every_host) > 1 and set(finding.hosts) == set(every_host) else " on " + ", ".join(finding.hosts)
-        lines += ["", f"{finding.level.upper()} {finding.code}{hosts}", f"  problem:  {finding.message}"]
-        rows = {"variable": finding.variable, "file": finding.origin, "value": finding.value, "accepted": finding.accepted, "to fix": finding.fix}
-        for label, text in rows.items():
-            if text:
-                lines.append(f"  {label + ':':<9} {text}")
-    return "\n".join(lines)
+def heading(findings: t.Sequence[Finding]) -> list[str]:
+    """Counts the findings. Those whose risk is accepted share one line."""
+    codes = dict.fromkeys(finding.code for finding in findings if finding.accepted_risk)
+    return [f"Validation: {summary(findings)}.", *([f"Accepted risks: {', '.join(codes)}"] if codes else [])]
+
+
+def in_full(finding: Finding, every_host: t.Collection[str]) -> str:
+    """Words a finding in several lines, after an empty one."""
+    hosts = ""
+    if finding.hosts:
+        is_everywhere = len(every_host) > 1 and set(finding.hosts) == set(every_host)
+        hosts = " on all hosts" if is_everywhere else " on " + ", ".join(finding.hosts)
+    rows = {"problem": finding.message, "variable": finding.variable, "file": finding.origin}
+    rows |= {"value": finding.value, "accepted": finding.accepted, "to fix": finding.fix}
+    lines = [f"  {label + ':':<9} {text}" for label, text in rows.items() if text]
+    return "\n".join(["", f"{finding.level.upper()} {finding.code}{hosts}", *lines])
+
+
+def report(findings: t.Sequence[Finding], every_host: t.Collection[str] = ()) -> str:
+    """Words all findings for a person."""
+    details = [in_full(finding, every_host) for finding in findings if not finding.accepted_risk]
+    return "\n".join([*heading(findings), *details])
