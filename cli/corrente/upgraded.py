@@ -3,11 +3,9 @@
 
 from __future__ import annotations
 
-import re
 import typing as t
 
-# The reasons in a plan that only the inventory or its secrets cause.
-OF_THE_INVENTORY = re.compile(r"secrets/(shared|mounted|external)/|image (?!proxy )|loses the volume ")
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import INVENTORY
 
 
 def is_of_another_version(histories: t.Sequence[t.Any], tier: str, version: str) -> bool:
@@ -21,8 +19,5 @@ def is_of_another_version(histories: t.Sequence[t.Any], tier: str, version: str)
 
 
 def has_changes_of_the_inventory(plan: t.Mapping[str, t.Any]) -> bool:
-    for tier in plan["tiers"].values():
-        for member in tier["members"].values():
-            if any(map(OF_THE_INVENTORY.match, member["why"].split("; "))):
-                return True
-    return False
+    members = [member for tier in plan["tiers"].values() for member in tier["members"].values()]
+    return any(change["kind"] == INVENTORY for member in members for change in member["changes"])

@@ -90,6 +90,7 @@ RETURN:
             C(baseline), the keys of what the gate found, which policy V(no_worse) tolerates later.
           - C(members) has by host its C(state) (V(silent) where it did not answer), whether it is a C(leader), C(why) something is done to it,
             and in C(stays) why it cannot roll back to its last known good release, or nothing.
+            C(changes) has the parts of C(why), as M(novacorrente.platform.release) returns them.
         type: dict
       text:
         description: The same for a person.
@@ -100,3 +101,7 @@ RETURN:
         type: list
         elements: str
         version_added: 0.3.0
+      notes:
+        description: The lines of C(table) below its rows.
+        type: list
+        elements: str

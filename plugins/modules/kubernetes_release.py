@@ -95,6 +95,11 @@ reasons:
   returned: with RV(state)
   type: list
   elements: str
+changes:
+  description: Those of RV(reasons) that have another short wording, as M(novacorrente.platform.release) returns them.
+  returned: when O(state=staged)
+  type: list
+  elements: dict
 release:
   description: Name of the release that was staged or applied.
   returned: with RV(state)

@@ -299,6 +299,13 @@ reasons:
   type: list
   elements: str
   sample: ["release 52fd4c0a1b7e8d90 -> 0c9e1f2a3b4c5d6e", "config/redis.conf: maxmemory 256mb -> 200mb"]
+changes:
+  description:
+    - RV(reasons) as data. C(full) is the reason, and C(short) is what a deployment prints for it, which may be nothing.
+    - C(kind) is V(release), V(certificate), V(inventory) for an image, a secret or a volume, or V(other).
+  returned: when O(state=staged)
+  type: list
+  elements: dict
 release:
   description: Name of the staged release.
   returned: always

@@ -98,7 +98,7 @@ class Member:
     def answer(self, release, **more):
         state, reasons = model.compare(Wanted(release, ["app"]), self.seen())
         slots = {"slot": self.here.slot if self.starts_first else "", "starts_first": self.starts_first}
-        found = {"state": state, "reasons": reasons, "release": release, "current": self.here.release}
+        found = {"state": state, "reasons": list(map(str, reasons)), "release": release, "current": self.here.release}
         found["release_images"] = self.history()["release_images"]
         return {**found, **slots, "proven": self.known_good, **more}
 

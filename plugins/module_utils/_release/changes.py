@@ -4,7 +4,7 @@
 """What changed between two versions of configuration files, in words for a plan. Pure, without any I/O.
 
 Files are read by their indentation and not by a parser of their format: a host has no YAML library, and what is said here informs.
-Little is decided by it: only_scales, _release.RENEWED and update.refused of a tier's descriptor.
+Little is decided by it: only_scales, the kind of a change, and update.refused of a tier's descriptor.
 
 Private to this collection.
 """
@@ -15,6 +15,8 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import MAX_DIFF_BYTES, TreeFile, changed_lines
+
+from .model import CERTIFICATE, INVENTORY, OTHER, PROXY, Change
 
 # Names of files that consist of keys and values; of all others only the number of changed lines is told.
 SETTINGS = (".yml", ".yaml", ".conf", ".cfg", ".ini", ".env", ".properties")
@@ -36,6 +38,12 @@ FURTHER_CONTAINERS = {
     "compose.yml": re.compile(rb"(?m)^  app\d+:\n(?:    .*\n)+"),
     "config/proxy/inbound.cfg": re.compile(rb"(?m)^    server app\d+ .*\n"),
 }
+# The labels that change with a certificate or an authority that a server reads at its start.
+RENEWED = ("labels.novacorrente.ca", "labels.novacorrente.certificate")
+INVENTORY_SECRETS = ("secrets/shared/", "secrets/mounted/", "secrets/external/")
+# What the short wording leaves out: files and keys that only follow from another change, and beginnings of names.
+FOLLOWING = re.compile(r"(before_\w+|after_\w+|smoke_test|job)\.yml|secrets/proxy/.*|proxy.environment.PLATFORM_IMAGE")
+OBVIOUS = re.compile(r"^(app\d*(\.environment\.|\.|$)|secrets/shared/(env|files)/)")
 
 Keys = t.Dict[str, t.List[str]]
 
@@ -66,17 +74,22 @@ def keys_of(text: str) -> Keys:
     return found
 
 
-def describe_tree(before: t.Iterable[TreeFile], after: t.Sequence[TreeFile]) -> list[str]:
-    """Reasons that name what changed in a tree, file by file. Of secrets they say only that they did."""
+def describe_tree(before: t.Iterable[TreeFile], after: t.Sequence[TreeFile]) -> list[Change]:
+    """Names what changed in a tree, file by file. Of secrets it says only that they did."""
     left = {item.path: item.content for item in before}
-    reasons = []
+    changes = []
     for item in after:
         old = left.pop(item.path, None)
         if old is None:
-            reasons.append(f"{item.path}: new")
+            changes.append(of_file(item.path, "new"))
         elif old != item.content:
-            reasons.extend([f"{item.path}: changed"] if item.secret else describe(item.path, old, item.content))
-    return reasons + [f"{path}: removed" for path in sorted(left)]
+            changes += [of_file(item.path, "changed")] if item.secret else describe(item.path, old, item.content)
+    return changes + [of_file(path, "removed") for path in sorted(left)]
+
+
+def of_file(path: str, full: str, short: str = "") -> Change:
+    shown = "" if FOLLOWING.fullmatch(path) else f"{OBVIOUS.sub('', path)}: {short or full}"
+    return Change(f"{path}: {full}", shown, INVENTORY if path.startswith(INVENTORY_SECRETS) else OTHER)
 
 
 def only_scales(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> bool:
@@ -93,61 +106,89 @@ def only_scales(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> bo
     return len(composed) == 2 and with_one_container(old) == with_one_container(new)
 
 
-def volumes_left(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> list[str]:
-    """Reasons that name the directories of data that a release no longer mounts."""
+def volumes_left(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> list[Change]:
+    """Names the directories of data that a release no longer mounts."""
 
     def mounted(files: t.Iterable[TreeFile]) -> set[str]:
         return {name for item in files if item.path == "compose.yml" for name in VOLUME.findall(item.content.decode("utf-8", "replace"))}
 
-    return [f"loses the volume {name}, whose files stay on the host" for name in sorted(mounted(before) - mounted(after))]
+    lost = sorted(mounted(before) - mounted(after))
+    return [Change.of(f"loses the volume {name}, whose files stay on the host", INVENTORY) for name in lost]
 
 
-def describe(path: str, old: bytes, new: bytes) -> list[str]:
-    """Reasons that name what changed in a file, at most a few. Values of keys that look like secrets are left out.
-
-    Not to be called for secret files.
-    """
-    if not path.endswith(SETTINGS) or max(len(old), len(new)) > MAX_DIFF_BYTES:
-        return [f"{path}: {changed_lines(old, new)} lines"]
-    before, after = (keys_of(content.decode("utf-8", "replace")) for content in (old, new))
-    images, moved, changes = [], [], []
+def describe(path: str, old: bytes, new: bytes) -> list[Change]:
+    """Names what changed in a file that is no secret: each image, and a few of the other settings."""
+    before: Keys = {}
+    after: Keys = {}
+    if path.endswith(SETTINGS) and max(len(old), len(new)) <= MAX_DIFF_BYTES:
+        before, after = (keys_of(content.decode("utf-8", "replace")) for content in (old, new))
+    images, moved, settings = [], [], []
     for key in dict.fromkeys([*after, *before]):
-        gone = [value for value in before.get(key, []) if value not in after.get(key, [])]
-        come = [value for value in after.get(key, []) if value not in before.get(key, [])]
+        was, now = before.get(key, []), after.get(key, [])
         name = key[len("services.") :] if key.startswith("services.") else key
-        if not gone and not come:
-            if before[key] != after[key] and sorted(before[key]) == sorted(after[key]):
-                moved.append(f"{name} in another order")
-            continue
-        if path == "compose.yml" and name.endswith(".image") and gone and come:
-            images.append(f"image {name[: -len('.image')]} {change(gone, come)}")
-        elif any(map(SECRET_WORD.search, [key, *gone, *come])) or any(map(SECRET_VALUE.search, gone + come)):
-            changes.append(f"{name} changed")
+        if set(was) == set(now):
+            if was != now and sorted(was) == sorted(now):
+                moved.append(of_setting(name or "lines", "in another order"))
+        elif path == "compose.yml" and name.endswith(".image") and len(was) == len(now) == 1:
+            images.append(of_image(name[: -len(".image")], was[0], now[0]))
+        elif name.endswith(RENEWED) and len(was) == len(now) == 1:
+            settings.append(Change(f"{name} {replaced(was[0], now[0])[0]}", "another certificate", CERTIFICATE))
         else:
-            changes.append(f"{name} {change(gone, come)}".strip())
+            settings.append(of_setting(name or "lines", *wordings(name, was, now)))
     # First, as a plan refuses some of these (update.refused of a descriptor).
-    changes = moved + changes
-    if not images and not changes:
-        return [f"{path}: {changed_lines(old, new)} lines"]
-    more = [f"and {len(changes) - SHOWN} more"] if len(changes) > SHOWN else []
-    return images + ([f"{path}: {', '.join(changes[:SHOWN] + more)}"] if changes else [])
+    settings = moved + settings
+    if not settings:
+        return images or [of_file(path, f"{changed_lines(old, new)} lines", "changed")]
+    full, brief = a_few(each.full for each in settings), a_few(each.short for each in settings)
+    if path != "compose.yml":
+        return [of_file(path, full, brief)]
+    return [*images, Change(f"{path}: {full}", brief, settings[0].kind if len(settings) == 1 else OTHER)]
 
 
-def change(gone: t.Sequence[str], come: t.Sequence[str]) -> str:
-    """Old and new value; of an image the beginning of its digest, and its tag where that differs."""
-    if len(gone) == 1 and len(come) == 1:
-        matches = DIGEST.match(gone[0]), DIGEST.match(come[0])
-        if matches[0] and matches[1]:
-            tags = matches[0].group(2), matches[1].group(2)
-            if all(tags) and tags[0] != tags[1]:
-                return f"{tags[0]} ({matches[0].group(3)[:12]}) -> {tags[1]} ({matches[1].group(3)[:12]})"
-            return f"{matches[0].group(3)[:12]} -> {matches[1].group(3)[:12]}"
-        return f"{short(gone[0])} -> {short(come[0])}"
-    parts = [f"without {short(value)}" for value in gone] + [f"with {short(value)}" for value in come]
-    return " ".join(parts)
+def a_few(texts: t.Iterable[str]) -> str:
+    """Joins the first of the different texts. The containers of an application have the same short ones."""
+    found = list(dict.fromkeys(filter(None, texts)))
+    more = [f"and {len(found) - SHOWN} more"] if len(found) > SHOWN else []
+    return ", ".join(found[:SHOWN] + more)
 
 
-def short(value: str) -> str:
+def of_setting(name: str, full: str, short: str = "") -> Change:
+    shown = "" if FOLLOWING.fullmatch(name) else f"{OBVIOUS.sub('', name)} {short or full}"
+    return Change(f"{name} {full}", shown)
+
+
+def wordings(name: str, was: t.Sequence[str], now: t.Sequence[str]) -> tuple[str, str]:
+    """Says how the values of a key changed, in full and in short. What looks like a secret is left out."""
+    gone, come = [value for value in was if value not in now], [value for value in now if value not in was]
+    if not name or any(map(SECRET_WORD.search, [name, *gone, *come])) or any(map(SECRET_VALUE.search, gone + come)):
+        return "changed", "changed"
+    if len(gone) == len(come) == 1:
+        return replaced(gone[0], come[0])
+    dropped, added = (", ".join(map(clipped, values)) for values in (gone, come))
+    if not now:
+        return f"removed (was {dropped})", "removed"
+    if not was and len(now) == 1:
+        return f"set to {added}", f"set to {added}"
+    parts = [f"adds [{added}]" if come else "", f"drops [{dropped}]" if gone else ""]
+    return " and ".join(filter(None, parts)), "changed"
+
+
+def of_image(service: str, old: str, new: str) -> Change:
+    full, short = replaced(old, new)
+    named = f"image {OBVIOUS.sub('', service)}".rstrip()
+    return Change(f"image {service} {full}", f"{named} {short}", OTHER if service == PROXY else INVENTORY)
+
+
+def replaced(old: str, new: str) -> tuple[str, str]:
+    """Names two values, in full and in short. An image has the beginning of its digest, and its tag if that differs."""
+    first, second = DIGEST.match(old), DIGEST.match(new)
+    if first and second and first[2] and second[2] and first[2] != second[2]:
+        return f"{first[2]} ({first[3][:12]}) -> {second[2]} ({second[3][:12]})", f"{first[2]} -> {second[2]}"
+    text = f"{first[3][:12]} -> {second[3][:12]}" if first and second else f"{clipped(old)} -> {clipped(new)}"
+    return text, text
+
+
+def clipped(value: str) -> str:
     if not value:
         return "(empty)"
     return value if len(value) <= LONGEST else value[: LONGEST - 3] + "..."

@@ -39,6 +39,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
     NEW,
     RELOAD,
     SLOTS,
+    Change,
     Container,
     Place,
     Seen,
@@ -95,7 +96,7 @@ class Release:
         state, reasons = compare(wanted, seen)
         if cause := self.fence.cause():
             # Only a switch lifts the fence, also if the healer has not stopped the member yet.
-            state, reasons = NEW if state == NEW else CHANGED, [f"it {cause}", *reasons]
+            state, reasons = NEW if state == NEW else CHANGED, [Change.of(f"it {cause}"), *reasons]
         # What nobody has seen healthy is nothing to compare with, nor to roll back to.
         current = (seen.current or "") if seen.switched_from is None else seen.switched_from
         diff, scales = [], False
@@ -131,7 +132,8 @@ class Release:
         return {
             "changed": bool(changed or missing or writes or (self.module.check_mode and state != CURRENT)),
             "state": state,
-            "reasons": reasons,
+            "reasons": [change.full for change in reasons],
+            "changes": [vars(change) for change in reasons],
             "release": release,
             "current": current,
             "renews": renews,
@@ -335,10 +337,11 @@ class Release:
         there = self.engine.images_there(sorted({image for needed in images.values() for image in needed}))
         return [{**each, "version": version_in(images[each["release"]], there)} for each in known_good]
 
-    def answer(self, state: str, changed: bool, reasons: list[str], release: str) -> dict[str, t.Any]:
+    def answer(self, state: str, changed: bool, reasons: t.Sequence[Change | str], release: str) -> dict[str, t.Any]:
         current = self.releases.link("current")
         facts = self.facts(self.releases.slots(current or release))
-        return {"changed": changed, "state": state, "reasons": reasons, "release": release, "current": current, "pulled": [], "diff": [], **facts}
+        found = {"changed": changed, "state": state, "reasons": [str(reason) for reason in reasons], "release": release}
+        return {**found, "current": current, "pulled": [], "diff": [], **facts}
 
     def facts(self, slots: dict[str, int] | None) -> dict[str, t.Any]:
         since = self.params["restarted_since"]

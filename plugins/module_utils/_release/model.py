@@ -20,6 +20,9 @@ DRIFTED = "drifted"
 RELOAD = "reload"
 CURRENT = "current"
 
+# The kinds of changes: the release's name, a renewed certificate, what only the inventory can cause, and all others.
+RELEASE, CERTIFICATE, INVENTORY, OTHER = "release", "certificate", "inventory", "other"
+
 # What it means if a command of an application's release fails.
 EFFECTS = {
     "before_deploy": "No member of {tier} was changed.",
@@ -41,9 +44,6 @@ LABEL_ONEOFF = "com.docker.compose.oneoff"
 # Where the official images of MongoDB, Neo4j and Redis tell their server's version. The label org.opencontainers.image.version is that of the Ubuntu
 # below it. Images of Redis 8 from before May 2026 have the address of the source only.
 SERVER_VERSION = re.compile(r"(?:MONGO_VERSION=|NEO4J_TARBALL=neo4j-[a-z]+-|REDIS_VERSION=|REDIS_DOWNLOAD_URL=\S*/(?:redis-)?)(\d+(?:\.\d+)+)")
-
-# What differs between two releases (_changes.describe) where others are the certificates or authorities that a server reads at its start.
-RENEWED = re.compile(r"compose\.yml: \S*labels\.novacorrente\.(ca|certificate) \S+ -> \S+")
 
 # What Compose puts before the name of a container that is to replace another one, until that is gone: the other one's ID.
 REPLACES = re.compile(r"[0-9a-f]{12}_")
@@ -192,6 +192,29 @@ def same_containers(one: str, other: str) -> bool:
     return one.partition("-")[0] == other.partition("-")[0]
 
 
+@dataclasses.dataclass(frozen=True)
+class Change:
+    """One reason to update a member, worded in ``full`` for a plan, and in ``short`` for a deployment's output.
+
+    ``short`` is empty if the change tells an operator nothing. Neither has the value of a secret.
+    """
+
+    full: str
+    short: str
+    kind: str = OTHER
+
+    @classmethod
+    def of(cls, text: str, kind: str = OTHER) -> Change:
+        return cls(text, text, kind)
+
+    def __str__(self) -> str:
+        return self.full
+
+
+def other_release(old: str | None, new: str) -> Change:
+    return Change(f"release {old or 'unknown'} -> {new}", "", RELEASE)
+
+
 def needs_only_reload(wanted: Wanted, seen: Seen) -> bool:
     """Whether the containers are healthy and can stay, whichever of the releases in question they have loaded."""
     releases = [seen.current or ""] if seen.switched_from is None else [seen.current or "", seen.switched_from]
@@ -200,7 +223,7 @@ def needs_only_reload(wanted: Wanted, seen: Seen) -> bool:
     return not faults(wanted, seen) and not any(older(c, wanted.since) for c in seen.containers)
 
 
-def compare(wanted: Wanted, seen: Seen) -> tuple[str, list[str]]:
+def compare(wanted: Wanted, seen: Seen) -> tuple[str, list[Change]]:
     """Name the member's state and the reasons for it.
 
     * ``new``: nothing of the tier runs here, so nothing can be taken down by starting it.
@@ -211,24 +234,25 @@ def compare(wanted: Wanted, seen: Seen) -> tuple[str, list[str]]:
     * ``current``: nothing to do.
     """
     if not any(c.state == "running" for c in seen.containers):
-        return NEW, ["nothing of this tier is running on the host"]
+        return NEW, [Change.of("nothing of this tier is running on the host")]
     reloads = needs_only_reload(wanted, seen)
     if seen.current != wanted.release and reloads:
-        return RELOAD, [f"reload, no restart: release {seen.current} -> {wanted.release}"]
+        return RELOAD, [Change(f"reload, no restart: release {seen.current} -> {wanted.release}", "reload, no restart")]
     if seen.current != wanted.release:
-        return CHANGED, [f"release {seen.current or 'unknown'} -> {wanted.release}"]
+        return CHANGED, [other_release(seen.current, wanted.release)]
     if seen.switched_from is not None:
-        return RELOAD if reloads else CHANGED, [f"an earlier run did not finish its switch from release {seen.switched_from or 'none'}"]
+        unfinished = Change.of(f"an earlier run did not finish its switch from release {seen.switched_from or 'none'}")
+        return RELOAD if reloads else CHANGED, [unfinished]
     if any(older(c, wanted.since) for c in seen.containers if c.slot == seen.slot):
-        return CHANGED, ["a restart was asked for"]
+        return CHANGED, [Change.of("a restart was asked for")]
     reasons = faults(wanted, seen)
     reasons.extend(f"{c.service or c.name}: a container is left in slot {c.slot}" for c in seen.containers if c.slot != seen.slot)
     if reasons:
-        return DRIFTED, reasons
+        return DRIFTED, [Change.of(reason) for reason in reasons]
     if seen.live_differs:
-        return RELOAD, ["live files differ"]
+        return RELOAD, [Change.of("live files differ")]
     if seen.reload_pending:
-        return RELOAD, ["an earlier run did not finish its reload"]
+        return RELOAD, [Change.of("an earlier run did not finish its reload")]
     return CURRENT, []
 
 
@@ -302,13 +326,16 @@ def slot_to_drain(wanted: Wanted, seen: Seen) -> str:
     return slot if can_take_over and any(c.state == "running" for c in own) else ""
 
 
-def only_renewed(reasons: t.Sequence[str]) -> bool:
+def only_renewed(changes: t.Sequence[Change]) -> bool:
     """Whether two releases that differ by this differ in their certificates or authorities only."""
-    return bool(reasons) and all(map(RENEWED.fullmatch, reasons))
+    return {change.kind for change in changes} - {RELEASE} == {CERTIFICATE}
 
 
 def add_known_good(
-    known_good: t.Sequence[t.Mapping[str, str]], release_set: str, release: str, differs: t.Callable[[str], t.Sequence[str]] = lambda earlier: ()
+    known_good: t.Sequence[t.Mapping[str, str]],
+    release_set: str,
+    release: str,
+    differs: t.Callable[[str], t.Sequence[Change]] = lambda earlier: (),
 ) -> list[dict[str, str]]:
     """The list of proven releases, newest first, after ``release`` has passed the final gate as part of a set.
 

@@ -8,8 +8,8 @@ import pathlib
 import time
 import typing as t
 
-from .._base import run_result, short_output
-from .._rollout.model import HostStep, Plan, Values
+from .._base import run_result, short_output, timeline
+from .._rollout.model import HostStep, Plan
 from .._rollout.steps import steps
 from .._rollout.steps.calls import Call
 from .display import Display, measured, measurement
@@ -29,7 +29,7 @@ WORK = {
 
 
 class PlaybookDisplay(Display):
-    """The short output, in a playbook that `corrente` has started. The plan is also written to ``plan_file``."""
+    """Prints the short output in a playbook that `corrente` has started. Also writes the plan to ``plan_file``."""
 
     plan_file = ""
 
@@ -40,7 +40,7 @@ class PlaybookDisplay(Display):
             pathlib.Path(self.plan_file).expanduser().write_text(f"{text}\n", encoding="utf-8")
 
     def show_plan(self, plan: Plan) -> None:
-        if self.run.dry or plan["refused"] or not plan["changes"]:
+        if not self.is_short or self.run.dry or plan["refused"] or not plan["changes"]:
             self.controller.echo("\n".join(plan["table"]))
         else:
             super().show_plan(plan)
@@ -56,25 +56,21 @@ class PlaybookDisplay(Display):
 
 
 class DetailedDisplay(PlaybookDisplay):
-    """For the log of ansible-playbook and AWX: the whole plan, and a line for each step."""
+    """Prints the whole plan and a line for each step, for the log of ansible-playbook and AWX."""
 
-    def show_plan(self, plan: Plan) -> None:
-        self.controller.echo("\n".join(plan["table"]))
+    is_short = False
 
     def show_status(self, work: str) -> None:
-        """It has no status line."""
-
-    def notes_of(self, step: steps.Step, result: Values) -> t.Sequence[str]:
-        return list(result.get("notes", ()))
+        """Does nothing, since a log has no status line."""
 
     def show_step(self, at: HostStep, is_new: bool) -> None:
-        step, place = at.step, f"{at.step.tier} {at.host}"
+        step, place = at.step, self.place_of(at)
         if is_new and at.turn.goes_back:
-            self.say(f"{place}: roll back")
+            self.say(timeline.step_line(place, timeline.BACK))
         elif is_new and not isinstance(step, (steps.Retire, steps.Undrain)):
-            self.say(f"{place}: {step.step}")
+            self.say(timeline.step_line(place, step.step))
         elif not is_new and isinstance(step, steps.Migrate):
-            self.say(f"{place}: {step.key}")
+            self.say(timeline.step_line(place, step.key))
 
     def waits(self, calls: t.Iterable[Call]) -> None:
         for call in calls:
@@ -84,7 +80,7 @@ class DetailedDisplay(PlaybookDisplay):
 
 
 def display_of(site: Site) -> PlaybookDisplay:
-    """Its clock begins with the rollout."""
+    """Returns the display of a playbook. Its clock begins with the rollout."""
     elapsed = time.time() - site.run.record.rollout.get("started", time.time())
     kind = PlaybookDisplay if short_output.is_on() else DetailedDisplay
     display = kind(site.controller, site.run, time.monotonic() - max(0.0, elapsed), "The next run")
@@ -93,7 +89,7 @@ def display_of(site: Site) -> PlaybookDisplay:
 
 
 def show_report(driver: Driver) -> None:
-    """What the probe has measured, and the last lines that failed members have logged."""
+    """Shows what the probe has measured, and the last lines that failed members have logged."""
     site, report = driver.site, driver.engine.report
     run_result.note(probe=measurement(report))
     if short_output.is_on() and (lines := measured(report)):

@@ -38,6 +38,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
     NEW,
     RELOAD,
     add_known_good,
+    other_release,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.compose import literal
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes import access, changes
@@ -204,11 +205,12 @@ class Member:
         released += [(item, None) for item in surplus(objects, there)]
         found = [*shared, *live, *released]
         reasons = [reason for change in found for reason in changes.reasons(change)]
+        switch = other_release(own["current"], wanted.id)
         if not own["current"]:
             state, reasons = NEW, [f"creates {', '.join(dict.fromkeys(after['kind'] for _before, after in found if after))}"]
         elif own["current"] != wanted.id or own["switching"] or restarted:
-            other = f"release {own['current']} -> {wanted.id}" if own["current"] != wanted.id else "a restart" if restarted else "a switch is unfinished"
-            state, reasons = CHANGED, [other, *reasons]
+            same = "a restart" if restarted else "a switch is unfinished"
+            state, reasons = CHANGED, [switch.full if own["current"] != wanted.id else same, *reasons]
         elif not running["objects"]:
             state, reasons = DRIFTED, ["the record of its release is missing", *reasons]
         else:
@@ -218,6 +220,7 @@ class Member:
         return {
             **self.answer(state, wanted.id, reasons),
             "release_images": {**self.images(there), wanted.id: images_in(wanted.release)},
+            "changes": [vars(switch)] if switch.full in reasons else [],
             "renews": renews,
             "unrestricted": wanted.unrestricted,
             "diff": [changes.diff(change) for change in found],

@@ -5,14 +5,19 @@ import re
 from unittest import mock
 
 import pytest
+from ansible import constants
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Change
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import timeline
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import display
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.playbook_display import DetailedDisplay
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.requests import Progress
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MEMBER, REVERT, HostStep, Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import plan_text
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import notices
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding
 from corrente import builds, summary
 from corrente.direct import defects, ending
@@ -21,22 +26,29 @@ from corrente.errors import Failure
 DIGEST = "@sha256:" + "a" * 64
 
 
+GATES = {"web": {"verdict": "pass", "margin": 1, "reasons": [], "observed": {}}}
+
+
+@pytest.fixture(autouse=True)
+def own_run(tmp_path, monkeypatch):
+    monkeypatch.setattr(constants, "DEFAULT_LOCAL_TMP", str(tmp_path))
+
+
 @pytest.mark.parametrize(
-    ("why", "shown"),
+    ("reasons", "short", "shown"),
     [
-        (
-            "release 1a -> 2b; image app 1.4 (0123456789ab) -> 1.5 (ba9876543210); before_deploy.yml: x",
-            "image 1.4 -> 1.5",
-        ),
-        ("release 1a -> 2b; compose.yml: app.environment.MODE a -> b, app2.environment.MODE a -> b", "MODE a -> b"),
-        ("release 1a -> 2b; secrets/shared/env/TOKEN: changed", "TOKEN: changed"),
-        ("image app 1 -> 2; compose.yml: proxy.environment.PLATFORM_IMAGE 3a -> 4b", "image 1 -> 2"),
-        ("back to release set s1", "back to release set s1"),
-        ("release 1a -> 2b; " + "x" * 300, "x" * 97 + "..."),
+        (["release 1 -> 2", "image app 3", "image app2 3"], ["", "image 3", "image 3"], "image 3"),
+        (["release 1 -> 2"], [""], "release 1 -> 2"),
+        (["x"], ["x" * 300], "x" * 97 + "..."),
+        (["release 1 -> 2", "of an earlier version"], [], "release 1 -> 2; of an earlier version"),
     ],
 )
-def test_a_change_is_told_in_short(why, shown):
-    assert display.in_short(why) == shown
+def test_a_change_is_told_in_short(reasons, short, shown):
+    changes = [vars(Change(*wordings)) for wordings in zip(reasons, short, strict=False)]
+    staged = {"state": "changed", "reasons": reasons, "starts_first": True, **({"changes": changes} if short else {})}
+    planned = plan({}, {"web": {"a": staged}}, GATES, {}, {})
+    assert plan_text.short_lines(planned) == [f"web on a: {shown}"]
+    assert planned["tiers"]["web"]["members"]["a"]["why"] == "; ".join(reasons)
 
 
 @pytest.mark.parametrize(("image", "version"), [(f"r:5000/a:1.2{DIGEST}", "1.2"), (f"r:5000/a{DIGEST}", "a" * 12)])
@@ -59,12 +71,11 @@ def test_what_runs_after_a_failure(answer, said):
 
 
 def test_the_plan_keeps_its_notes_and_drops_its_table():
-    changed = {"state": "changed", "reasons": ["image app 1 -> 2"], "starts_first": True}
+    changed = {"state": "changed", "reasons": ["image 1 -> 2"], "starts_first": True}
     members = {"web": {"node1": changed, "node2": changed}, "worker": {"node1": {"state": "current"}}}
-    gates = {"web": {"verdict": "pass", "margin": 1, "reasons": [], "observed": {}}}
-    planned = plan({}, members, gates, {}, {}, tests={"web": {"note": "its release test was skipped"}})
-    planned["table"].append("web changes too, because it runs the migration of the code of worker.")
-    assert display.plan_lines(planned) == [
+    planned = plan({}, members, GATES, {}, {}, tests={"web": {"note": "its release test was skipped"}})
+    planned = plan_text.with_notes(planned, ["web changes too, because it runs the migration of the code of worker."])
+    assert plan_text.short_lines(planned) == [
         "web on node1, node2: image 1 -> 2",
         "web: its release test was skipped",
         "web changes too, because it runs the migration of the code of worker.",
@@ -73,7 +84,7 @@ def test_the_plan_keeps_its_notes_and_drops_its_table():
 
 def test_tiers_with_the_same_change_share_a_line():
     new = {"node1": {"state": "new", "reasons": ["nothing of this tier is running on the host"]}}
-    assert display.plan_lines(plan({}, {"redis": new, "web": new}, {}, {}, {})) == ["redis, web on node1: start"]
+    assert plan_text.short_lines(plan({}, {"redis": new, "web": new}, {}, {}, {})) == ["redis, web on node1: start"]
 
 
 def shown_by(kind, back_to="", staged=None, **of_turn):
@@ -114,8 +125,8 @@ def test_a_release_that_a_rollback_keeps_is_not_called_old(release, named):
 
 
 def test_a_rollback_has_a_line():
-    lines, _statuses, timeline = shown_by(display.Display, way=REVERT)
-    assert (lines, timeline) == (["web a: rolling back"], ["take back"])
+    lines, _statuses, begun = shown_by(display.Display, way=REVERT)
+    assert (lines, begun) == (["web a: rolling back"], ["take back"])
 
 
 def test_the_log_of_a_playbook_has_each_step():
@@ -138,18 +149,33 @@ def test_the_probe_has_two_lines_however_much_it_has_noticed():
     ]
 
 
-def test_a_warning_that_is_shown_once_is_shown_whole():
-    controller = mock.Mock()
+def test_a_turn_has_one_timeline_across_processes_and_tiers(tmp_path, monkeypatch):
+    monkeypatch.setenv("PLATFORM_PROGRESS_PATH", str(tmp_path / "copy"))
+    taken = [steps.Drain(tier=tier, step="drain") for tier in ("web", "web", "redis")]
+    turn, run = Turn(MEMBER, "host", ["a"], taken), mock.Mock(record=mock.Mock(rollout={"run": "r1"}))
+    moments = [*(Progress(HostStep(turn, "a", step)) for step in taken), Progress(HostStep(turn, "a", steps.End()), {})]
+    for moment in moments:
+        display.Display(mock.Mock(), run, 0, "").progress(moment)
+    events = [(event["event"], event["tier"]) for event in timeline.events_of("r1")]
+    assert events == [("begin", "web"), ("end", "web"), ("begin", "redis"), ("end", "redis")]
+    assert timeline.events_of("r2") == []
+    assert len((tmp_path / "copy").read_text().splitlines()) == 4
+
+
+def test_a_warning_of_an_earlier_run_is_only_named(tmp_path):
+    controller = mock.Mock(variables=lambda _host: {"inventory_dir": str(tmp_path)})
+    controller.inventory.groups = {"all": ["a"]}
+    (tmp_path / ".platform/notices").mkdir(parents=True)
     findings = [
         Finding("PROTECTION_OFF", "warning", "It is off.", fix="Turn it on."),
         Finding("ALERTS_NO_CHANNEL", "warning", "No channel."),
         Finding("EDGE_TOO_FEW_HOSTS", "warning", "One host.", accepted_risk=True),
     ]
+    notices.marker(str(tmp_path), notices.name_of(findings[1])).touch()
     display.Display(controller, None, 0, "").findings(findings, "`doctor`")
-    assert [call.args[0] for call in controller.echo.call_args_list] == [
-        "Warning PROTECTION_OFF: It is off. Turn it on.",
-        "Warnings: ALERTS_NO_CHANNEL. `doctor` explains them.",
-    ]
+    controller.echo.assert_called_once_with(
+        "Warnings: ALERTS_NO_CHANNEL. `doctor` explains them.\nWarning PROTECTION_OFF: It is off. Turn it on.",
+    )
 
 
 def test_all_builds_share_a_line():

@@ -8,20 +8,21 @@ import pytest
 from simulated_hosts import World
 from simulation import Attempt, catalog_of
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.deployments import Deployments
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe_tree
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
 from corrente import installation
 from corrente.commands import rollback
 from corrente.direct import rollback as direct
 from corrente.errors import Failure
 
-OURS = (
-    "release 1 -> 2; compose.yml: app.entrypoint without /.platform/launch.sh with /.platform/boot.sh, and 2 more; "
-    "config/boot.sh: new; config/proxy/proxy.cfg: 2 lines"
-)
+COMPOSE = "services:\n  app:\n    image: app:{}\n    entrypoint: {}\n  proxy:\n    image: haproxy:{}\n"
+OLD = {"compose.yml": COMPOSE.format(1, "launch.sh", 1)}
+OURS = {"compose.yml": COMPOSE.format(1, "boot.sh", 2), "config/boot.sh": "new"}
 
 
-def ending(tmp_path, monkeypatch, why, is_older, unwritten=()):
+def ending(tmp_path, monkeypatch, files, is_older, unwritten=()):
     """The exit status. The history is written as the lock hosts write it."""
     who = {**holder.described(1, {}), "run": "first", "since": 1}
     if is_older:
@@ -29,7 +30,8 @@ def ending(tmp_path, monkeypatch, why, is_older, unwritten=()):
     Deployments(str(tmp_path)).add(who, {"outcome": "deployed"})
     kept = [{"set": "second", "current": False}, {"set": "first", "current": True}]
     history = {"runs": Deployments(str(tmp_path)).history(), "members": {"web": kept}}
-    plan = {"changes": 1, "text": why, "tiers": {"web": {"members": {"a": {"why": why}}}}}
+    changes = describe_tree(*([TreeFile(path, text.encode()) for path, text in each.items()] for each in (OLD, files)))
+    plan = {"changes": 1, "text": "", "tiers": {"web": {"members": {"a": {"changes": list(map(vars, changes))}}}}}
     monkeypatch.setattr(rollback.releases, "ask_hosts", lambda _project: ([history], []))
     monkeypatch.setattr(rollback, "plan_of", lambda *_given: plan)
     children = mock.Mock(**{"project.command": lambda words: f"`corrente {words}`"})
@@ -48,17 +50,17 @@ def test_the_files_of_an_earlier_version_are_no_difference_of_the_inventory(tmp_
 
 
 @pytest.mark.parametrize(
-    ("why", "is_older", "unwritten"),
+    ("files", "is_older", "unwritten"),
     [
         (OURS, False, []),
         (OURS, True, [("env", "TOKEN")]),
-        (f"{OURS}; secrets/shared/env/KEY: changed", True, []),
-        (f"{OURS}; secrets/mounted/shop.conf: changed", True, []),
-        (f"{OURS}; image app 1 -> 2", True, []),
+        ({**OURS, "secrets/shared/env/KEY": "new"}, True, []),
+        ({**OURS, "secrets/mounted/shop.conf": "new"}, True, []),
+        ({"compose.yml": COMPOSE.format(2, "boot.sh", 2)}, True, []),
     ],
 )
-def test_what_the_inventory_has_changed_still_has_to_be_undone(tmp_path, monkeypatch, why, is_older, unwritten):
-    assert ending(tmp_path, monkeypatch, why, is_older, unwritten) == 3
+def test_what_the_inventory_has_changed_still_has_to_be_undone(tmp_path, monkeypatch, files, is_older, unwritten):
+    assert ending(tmp_path, monkeypatch, files, is_older, unwritten) == 3
 
 
 @pytest.mark.parametrize("with_data", [False, True])

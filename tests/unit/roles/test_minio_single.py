@@ -33,7 +33,7 @@ def release(nodes, **changes):
 )
 def test_another_layout_is_refused_even_by_force(nodes, drives, new_nodes, new_drives, is_refused):
     new = release(new_nodes, minio_drives=new_drives, minio_cpu_limit=0.5)
-    reasons = describe_tree(release(nodes, minio_drives=drives), new)
+    reasons = [change.full for change in describe_tree(release(nodes, minio_drives=drives), new)]
     catalog = {"minio": complete(yaml.safe_load((REPOSITORY / "roles/minio/meta/tier.yml").read_bytes()))}
     members = {"minio": {"data1": {"state": "changed", "current": "a", "release": "b", "reasons": reasons}}}
     found = plan(catalog, members, {"minio": {"verdict": "pass", "margin": 0}}, {}, {}, "forced")

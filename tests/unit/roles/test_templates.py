@@ -47,7 +47,7 @@ def test_another_order_of_the_nodes_of_minio_is_known_as_that() -> None:
     sorted_otherwise = {**groups, "minio": groups["minio"][::-1]}
     now, then = (render("minio", "compose.yml", groups=each).encode() for each in (groups, sorted_otherwise))
     refused = yaml.safe_load((REPOSITORY / "roles/minio/meta/tier.yml").read_bytes())["update"]["refused"][0]
-    assert describe("compose.yml", now, then) == [f"compose.yml: {refused['difference']}"]
+    assert list(map(str, describe("compose.yml", now, then))) == [f"compose.yml: {refused['difference']}"]
     named = evaluate("minio", "{{ minio_members }}", groups=groups)
     assert render("minio", "compose.yml", groups=sorted_otherwise, minio_members=named).encode() == now
 

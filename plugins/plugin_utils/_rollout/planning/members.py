@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The members of tiers, as staging and the gates report them.
-
-Private to this collection.
-"""
+"""Decodes the JSON of descriptors, staging and gates into the tiers and members that a plan is made of."""
 
 from __future__ import annotations
 
@@ -14,13 +11,14 @@ import typing as t
 from ....module_utils._gate.contract import UNKNOWN
 from ....module_utils._mongodb import gate as mongodb
 from ....module_utils._neo4j import gate as neo4j
-from ....module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, only_renewed
-from ..model import Values
+from ....module_utils._release.model import CERTIFICATE as CERTIFICATE
+from ....module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, Change, only_renewed
+from ..model import Entry, Values
 
 # Results of module release by tier and host. A host that did not answer has None.
 Reported = t.Mapping[str, t.Mapping[str, Values | None]]
 
-# The state of a member without a result of staging: its host did not answer, or a task has failed there.
+# The state of a member without a result of staging: its host did not answer, or staging has failed there.
 SILENT = "silent"
 # The state of a member that --limit excludes, or whose host is off. OFF is the reason of the latter.
 OUTSIDE, OFF = "outside", "its host is off"
@@ -28,33 +26,71 @@ OUTSIDE, OFF = "outside", "its host is off"
 BEHIND = "it cannot run that release, and is stopped until the next deployment"
 # Roles that a cluster gives up its writes for when their holder goes.
 LEADING = ("primary", "master", "leader")
-# What differs between two releases where only a certificate was renewed.
-CERTIFICATE = "certificate"
+# Rules for findings that any tier may have, as a descriptor's gate.findings has them.
+COMMON = {"HTTP_THROUGH": {"follows": "self"}}
+
+
+@dataclasses.dataclass(frozen=True)
+class Finding:
+    """What a gate has found. The last four fields are the descriptor's rule for its code (gate.findings)."""
+
+    code: str
+    verdict: str
+    subject: str
+    text: str
+    key: str
+    advice: str
+    refuses: bool
+    fixed: bool
+    follows: str
+
+    @property
+    def host(self) -> str:
+        return self.subject.partition("/")[0]
+
+    def __str__(self) -> str:
+        return f"{self.subject} {self.text}".strip()
+
+
+@dataclasses.dataclass(frozen=True)
+class Gate:
+    """What a gate has answered about one cluster. ``failure`` says why it gave no verdict."""
+
+    failure: str
+    margin: int | None
+    findings: tuple[Finding, ...]
+    elections: int
+    outage: str
 
 
 @dataclasses.dataclass(frozen=True)
 class Member:
-    """A member with what is known of it.
-
-    ``broken``: it serves nobody now, so that nothing is lost by working on it. ``leads``: what another
-    has to be elected for, such as ``primary`` or ``cache master``. ``holds``: what moves without an election, such as the virtual address. ``votes``:
-    whether it counts in its cluster. ``stays``: why it cannot be rolled back to its last known good release once it has left it. ``unfinished``: a killed run
-    has begun its switch.
-    """
+    """A tier's member on one host."""
 
     host: str
     state: str
-    why: str
+    changes: tuple[Change, ...]
     other_release: bool = False
+    # It serves nobody now, so nothing is lost by updating it.
     broken: bool = False
+    # The roles that another member has to be elected for, and what moves without an election (the virtual address).
     leads: tuple[str, ...] = ()
     holds: str = ""
     votes: bool = True
+    # Why it cannot be rolled back once it has left its last known good release.
     stays: str = ""
+    # A killed run has begun its switch.
     unfinished: bool = False
     only_scales: bool = False
     # It is SILENT although its host has answered.
     has_failed: bool = False
+    # The staged version of its server, and those that it runs or can roll back to.
+    version: str = ""
+    versions_in_use: tuple[str, ...] = ()
+
+    @property
+    def why(self) -> str:
+        return "; ".join(change.full for change in self.changes)
 
     @property
     def named(self) -> str:
@@ -64,15 +100,24 @@ class Member:
 
 @dataclasses.dataclass(frozen=True)
 class Tier:
-    """All members of a tier in the order of the inventory. ``gates`` has the result of its gate by cluster; a gate may check several."""
+    """A tier's members in the order of the inventory, and its gate's answer for each cluster."""
 
     name: str
-    descriptor: Values
+    descriptor: Entry
     members: tuple[Member, ...]
-    gates: t.Mapping[str, Values]
+    gates: t.Mapping[str, Gate]
     starts_first: bool
     # What the test of its release has found: a note, and maybe a refusal.
-    tested: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    tested: t.Mapping[str, str]
+    # The descriptor's `versions`, and the keys of its `update` that only a plan reads.
+    versions: t.Mapping[str, str] | None
+    outage: str
+    checks_data: bool
+    refused: t.Sequence[t.Mapping[str, str]]
+
+    @property
+    def findings(self) -> list[Finding]:
+        return [finding for gate in self.gates.values() for finding in gate.findings]
 
     @property
     def new(self) -> list[Member]:
@@ -84,12 +129,12 @@ class Tier:
 
     @property
     def stopping(self) -> list[Member]:
-        """Members that serve now and have to stop for the change."""
+        """Lists the members that serve now and have to stop for the change."""
         return [member for member in self.rolled if member.state != RELOAD and not member.broken]
 
     @property
     def fixed(self) -> set[str]:
-        """Hosts of the members that are away now and come back with this rollout."""
+        """Lists the hosts of the members that are away now and come back with this rollout."""
         return {member.host for member in self.members if member.state == NEW or (member.broken and member.state in (CHANGED, DRIFTED))}
 
     @property
@@ -102,7 +147,7 @@ class Tier:
 
 
 def collected(catalog: t.Mapping[str, Values], hostvars: Values, acts_on: Values | None = None) -> dict[str, dict[str, Values | None]]:
-    """What the members of these tiers reported, by tier and host, see the filter rollout_members."""
+    """Collects what the members have reported, by tier and host. See the filter rollout_members."""
     found: dict[str, dict[str, Values | None]] = {}
     for tier, entry in catalog.items():
         for host in entry["hosts"]:
@@ -114,7 +159,7 @@ def collected(catalog: t.Mapping[str, Values], hostvars: Values, acts_on: Values
 
 
 def failed_hosts(catalog: t.Mapping[str, Values], hostvars: Values, reported: Reported) -> dict[str, list[str]]:
-    """By tier, the hosts that have answered, and whose member has no result because a task has failed."""
+    """Lists by tier the hosts that have answered, but on which staging has failed."""
     found: dict[str, list[str]] = {}
     for tier, hosts in reported.items():
         for host in [host for host, told in hosts.items() if told is None]:
@@ -125,63 +170,102 @@ def failed_hosts(catalog: t.Mapping[str, Values], hostvars: Values, reported: Re
     return found
 
 
-def with_failures(tier: Tier, hosts: t.Container[str]) -> Tier:
-    members = []
-    for member in tier.members:
-        failed = dataclasses.replace(member, why="could not be prepared", has_failed=True)
-        members.append(failed if member.host in hosts else member)
-    return dataclasses.replace(tier, members=tuple(members))
-
-
 def within_limit(reported: Reported, left_out: t.Container[str]) -> Reported:
-    """Members outside --limit were not staged. They stay as they are, and the gates still count them."""
+    """Marks the members outside --limit. They stay as they are, and the gates still count them."""
     return {tier: {host: {"state": OUTSIDE} if host in left_out else told for host, told in hosts.items()} for tier, hosts in reported.items()}
 
 
 def without_hosts(reported: Reported, off: t.Container[str]) -> Reported:
-    """The members on hosts that are off stay as they are too."""
+    """Marks the members on hosts that are off. They stay as they are."""
     absent = {"state": OUTSIDE, "reasons": [OFF]}
     return {tier: {host: absent if host in off else hosts[host] for host in hosts} for tier, hosts in reported.items()}
 
 
+def changes_of(told: Values) -> tuple[Change, ...]:
+    """Decodes a member's reasons. One without an entry in `changes`, as from an earlier version, has one wording."""
+    known = {each["full"]: Change(each["full"], each["short"], each["kind"]) for each in told.get("changes") or ()}
+    return tuple(known.get(reason) or Change.of(str(reason)) for reason in told.get("reasons") or ())
+
+
 def kind_of(told: Values) -> str:
-    """The member's state; ``certificate`` where another release differs by nothing else."""
+    """Returns the member's state, or CERTIFICATE if another release differs by nothing else."""
     if told.get("state") == RELOAD and told.get("release") != told.get("current"):
         # A run that only renews certificates must not change routes.
         return CHANGED
-    differs = [str(reason) for reason in told.get("reasons") or () if not str(reason).startswith("release ")]
-    return CERTIFICATE if told.get("state") == CHANGED and only_renewed(differs) else str(told.get("state"))
+    return CERTIFICATE if told.get("state") == CHANGED and only_renewed(changes_of(told)) else str(told.get("state"))
 
 
 def renews(told: Values) -> bool:
-    """Whether a member that runs would get a new certificate, whatever else."""
+    """Tells whether a running member would get a new certificate."""
     return told.get("state") != NEW and bool(told.get("renews"))
 
 
 def clusters_of(name: str, gate: Values | None) -> dict[str, Values]:
-    """What the gate of the tier ``name`` found, by cluster. One that checks several has an answer for each; of others the tier is the cluster."""
+    """Splits a gate's answer by cluster. If it checks only one, that has the tier's ``name``."""
     return dict(gate.get("clusters") or {name: gate}) if gate else {}
 
 
-def tier_of(name: str, descriptor: Values, hosts: t.Mapping[str, Values | None], gate: Values | None, leaders: t.Collection[str]) -> Tier:
-    gates = clusters_of(name, gate)
-    members = tuple(member_of(name, descriptor, host, staged, gates, host in leaders) for host, staged in hosts.items())
-    return Tier(name, descriptor, members, gates, any(bool((staged or {}).get("starts_first")) for staged in hosts.values()))
+def gate_of(answer: Values, descriptor: Values) -> Gate:
+    rules: Values = {**COMMON, **{rule["code"]: rule for rule in reversed(descriptor["gate"]["findings"])}}
+    observed = answer.get("observed") or {}
+    return Gate(
+        failure="" if "verdict" in answer else answer.get("msg") or "no reason was told",
+        margin=answer.get("margin"),
+        findings=tuple(finding_of(each, rules.get(each["code"], {})) for each in answer.get("reasons") or ()),
+        elections=int(observed.get("expected_elections", 0)),
+        outage=observed.get("outage") or "",
+    )
 
 
-def member_of(tier: str, descriptor: Values, host: str, staged: Values | None, gates: t.Mapping[str, Values], leader: bool) -> Member:
-    if not staged or "state" not in staged:
-        return Member(host, SILENT, "did not answer", broken=True)
+def finding_of(reason: Values, rule: Values) -> Finding:
+    found = (reason["code"], reason["verdict"], reason.get("subject") or "", reason.get("text", ""), reason["key"])
+    advice, follows = rule.get("advice", ""), rule.get("follows", "")
+    return Finding(*found, advice, bool(rule.get("refuses")), bool(rule.get("fixed")), follows)
+
+
+def tier_of(
+    name: str,
+    descriptor: Values,
+    hosts: t.Mapping[str, Values | None],
+    gate: Values | None,
+    leaders: t.Container[str],
+    failed: t.Container[str],
+    tested: t.Mapping[str, str],
+) -> Tier:
+    """Decodes a tier. ``failed`` has the hosts on which staging has failed."""
+    clusters, members = clusters_of(name, gate), []
+    for host, staged in hosts.items():
+        if staged and "state" in staged:
+            members.append(member_of(name, descriptor, host, staged, clusters, host in leaders))
+        else:
+            change = Change.of("could not be prepared" if host in failed else "did not answer")
+            members.append(Member(host, SILENT, (change,), broken=True, has_failed=host in failed))
+    return Tier(
+        name,
+        t.cast(Entry, descriptor),
+        tuple(members),
+        gates={cluster: gate_of(answer, descriptor) for cluster, answer in clusters.items()},
+        starts_first=any(staged and staged.get("starts_first") for staged in hosts.values()),
+        tested=tested,
+        versions=descriptor["versions"],
+        outage=descriptor["update"]["outage"],
+        checks_data=descriptor["update"]["checks_data"],
+        refused=descriptor["update"]["refused"],
+    )
+
+
+def member_of(tier: str, descriptor: Values, host: str, staged: Values, gates: Values, leader: bool) -> Member:
     facts = {cluster: (result.get("observed") or {}).get("members", {}).get(host) or {} for cluster, result in gates.items()}
     roles = [str(seen["role"]) if cluster == tier else f"{cluster} {seen['role']}" for cluster, seen in facts.items() if seen.get("role") in LEADING]
-    reasons = [str(reason) for reason in staged.get("reasons") or ()]
     # One that the gate alone cannot see may well serve.
     unseen = any(host_of(reason) == host and reason["verdict"] == UNKNOWN for result in gates.values() for reason in result.get("reasons") or ())
     unhealthy = staged["state"] == DRIFTED and not staged.get("serving")
+    running = staged.get("current_version", None if staged["state"] in (NEW, CHANGED) else staged.get("version"))
+    in_use = [running, *(each.get("version") for each in staged.get("proven") or ())]
     return Member(
         host,
         str(staged["state"]),
-        "; ".join(reasons),
+        changes_of(staged),
         other_release=staged["state"] == CHANGED and staged.get("current") != staged.get("release"),
         broken=unhealthy or (not unseen and any(seen.get("error") for seen in facts.values())),
         leads=tuple(databases_led(gates, host) or roles),
@@ -190,11 +274,13 @@ def member_of(tier: str, descriptor: Values, host: str, staged: Values | None, g
         stays=why_no_rollback(descriptor["update"]["downgrade"], staged, facts.get(tier) or {}),
         unfinished=bool(staged.get("unfinished")),
         only_scales=bool(staged.get("only_scales")),
+        version=str(staged.get("version") or ""),
+        versions_in_use=tuple(map(str, filter(None, in_use))),
     )
 
 
 def why_no_rollback(rule: str, staged: Values, seen: Values) -> str:
-    """Why the data of a member that has taken up the new release cannot be opened by its last known good one; empty where they can, or nobody knows."""
+    """Says why the last known good release cannot open the data after the new one has run. Empty if it may."""
     known_good = staged.get("proven") or [{}]
     before = str(known_good[0].get("version") or "")
     if rule == "never" and before and staged.get("version"):
@@ -205,17 +291,17 @@ def why_no_rollback(rule: str, staged: Values, seen: Values) -> str:
 
 
 def databases_led(gates: t.Mapping[str, Values], host: str) -> list[str]:
-    """Databases whose leader the host is: each has one of its own, and the member's role is about one of them."""
+    """Lists the databases that the host leads. Each has its own leader."""
     databases = {name: facts for result in gates.values() for name, facts in ((result.get("observed") or {}).get("databases") or {}).items()}
     return [f"leads {name}" for name, facts in databases.items() if host in facts["leader"]]
 
 
 def host_of(reason: Values) -> str:
-    """The host that a finding is about; a subject may name a database of it."""
+    """Returns the host that a finding is about. Its subject may also name a database."""
     return str(reason.get("subject") or "").partition("/")[0]
 
 
 def observer_of(members: t.Mapping[str, Values | None]) -> str:
-    """The member from which the tier's gate is asked before the plan. Empty where no running member has to stop."""
+    """Chooses the member from which the gate is asked before the plan. Empty if no running member has to stop."""
     states = {host: told["state"] for host, told in members.items() if told and told["state"] != OUTSIDE}
     return next(host for host, state in states.items() if state != NEW) if {CHANGED, DRIFTED} & set(states.values()) else ""

@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A plan for people: as a table for the terminal, and as sentences for notifications and reports.
-
-Private to this collection.
-"""
+"""Words a plan: as a table, as sentences for notifications and reports, and in short for a deployment's output."""
 
 from __future__ import annotations
 
@@ -12,40 +9,63 @@ import typing as t
 
 from ....module_utils._gate.contract import WAIT
 from ..._base.tables import aligned
-from ..model import Plan, Values
+from ..model import Plan, PlannedMember, PlannedTier
 from .members import BEHIND, OUTSIDE, Member, Tier
 
-Planned = t.Mapping[str, Values]
+Planned = t.Mapping[str, PlannedTier]
 COLUMNS = ("tier", "step", "host", "role", "change")
 NOTHING = "Nothing to change"
+LONGEST_CHANGE = 100
 
 
-def changing(tier: Tier, planned: Values) -> list[Member]:
+def changing(tier: Tier, planned: PlannedTier) -> list[Member]:
     members = {member.host: member for member in tier.members}
     return [members[host] for host in (*planned["new"], *planned["roll"])]
 
 
-def table(tiers: t.Sequence[Tier], planned: Planned, dry: bool) -> list[str]:
-    """A row for each member that changes, then what else is to be known of its tier."""
-    rows: list[tuple[str, ...]] = []
-    notes: list[str] = []
+def rows(tiers: t.Sequence[Tier], planned: Planned) -> list[str]:
+    """Returns the table's heading, and a row for each member that changes."""
+    found: list[tuple[str, ...]] = []
     for tier in tiers:
         own = planned[tier.name]
         for member in changing(tier, own):
             step = "start" if member.host in own["new"] else "together" if tier.together else str(own["roll"].index(member.host) + 1)
             role = ", ".join(filter(None, [*member.leads, member.holds, "canary" if member.host == own["canary"] else ""]))
-            rows.append((tier.name, step, member.host, role, member.why or member.state))
-        known = [*filter(None, [", ".join(costs(own))]), *filter(None, map(staying, changing(tier, own))), *cautions(tier, dry)]
-        notes += [f"{tier.name}: {note}" for note in known if changing(tier, own)]
-    return [*aligned([COLUMNS, *rows]), *notes] if rows else []
+            found.append((tier.name, step, member.host, role, member.why or member.state))
+    return aligned([COLUMNS, *found]) if found else []
+
+
+def notes(tiers: t.Sequence[Tier], planned: Planned, dry: bool) -> t.Iterator[str]:
+    """Yields what else is to be known of each tier that changes."""
+    for tier in tiers:
+        if members := changing(tier, planned[tier.name]):
+            known = [", ".join(costs(planned[tier.name])), *map(staying, members), *cautions(tier, dry)]
+            yield from (f"{tier.name}: {note}" for note in known if note)
+
+
+def short_lines(plan: Plan) -> list[str]:
+    """Returns a line for each change, with the tiers that get it, and then the notes."""
+    tiers_by_change: dict[str, list[str]] = {}
+    for tier, planned in plan["tiers"].items():
+        changes = dict.fromkeys(in_short(planned["members"][host]) for host in planned["roll"])
+        starts = [f"start on {', '.join(planned['new'])}" if planned["roll"] else "start"] if planned["new"] else []
+        if hosts := [*planned["new"], *planned["roll"]]:
+            tiers_by_change.setdefault(f"{', '.join(hosts)}: {'; '.join([*starts, *changes])}", []).append(tier)
+    return [*(f"{', '.join(tiers)} on {change}" for change, tiers in tiers_by_change.items()), *plan.get("notes", ())]
+
+
+def in_short(member: PlannedMember) -> str:
+    shown = dict.fromkeys(change["short"] for change in member.get("changes", ()) if change["short"])
+    text = "; ".join(shown) or member["why"]
+    return text if len(text) <= LONGEST_CHANGE else f"{text[: LONGEST_CHANGE - 3]}..."
 
 
 def sentences(tiers: t.Sequence[Tier], planned: Planned, dry: bool) -> list[str]:
     return [line for tier in tiers if changing(tier, planned[tier.name]) for line in lines_of(tier, planned[tier.name], dry)]
 
 
-def lines_of(tier: Tier, planned: Values, dry: bool) -> t.Iterator[str]:
-    """One line for the tier, one for each member that something is done to, and what is waited for before."""
+def lines_of(tier: Tier, planned: PlannedTier, dry: bool) -> t.Iterator[str]:
+    """Yields a line for the tier, one for each member that changes, and what is waited for first."""
     new, members = planned["new"], changing(tier, planned)
     names = [f"{each.named} as canary" if each.host == planned["canary"] else each.named for each in members if each.host not in new]
     steps = [f"start {', '.join(new)}{' together' if len(new) > 1 else ''}"] if new else []
@@ -58,7 +78,7 @@ def lines_of(tier: Tier, planned: Values, dry: bool) -> t.Iterator[str]:
     yield from (f"    {line}" for line in [*details, *cautions(tier, dry)])
 
 
-def costs(planned: Values) -> list[str]:
+def costs(planned: PlannedTier) -> list[str]:
     # A single member has nobody to hand over to. Its outage says what clients notice.
     elections = planned["elections"] if len(planned["members"]) > 1 else 0
     return list(filter(None, [f"{elections} election{'s' if elections > 1 else ''}" if elections else "", planned["outage"]]))
@@ -76,11 +96,9 @@ def cautions(tier: Tier, dry: bool) -> t.Iterator[str]:
         yield f"{', '.join(tier.off)} is off. Deploy again when it is back{later}."
     # Members that go together are not asked before.
     waits = "not waited for" if tier.together else "waits first"
-    for result in tier.gates.values() if tier.stopping else ():
-        for reason in result.get("reasons") or ():
-            if reason["verdict"] == WAIT:
-                yield f"{waits}: {' '.join(filter(None, [reason.get('subject'), reason['text']]))}"
-    if dry and tier.descriptor["update"]["checks_data"] and any(member.other_release for member in tier.rolled):
+    if tier.stopping:
+        yield from (f"{waits}: {finding}" for finding in tier.findings if finding.verdict == WAIT)
+    if dry and tier.checks_data and any(member.other_release for member in tier.rolled):
         yield "not checked: migrations. Whether the new release fits the data is asked by the rollout itself, before its first change."
 
 
@@ -107,6 +125,12 @@ def ending(tiers: t.Sequence[Tier], refused: t.Sequence[str], left: t.Sequence[s
 def with_changes(plan: Plan, lines: t.Sequence[str]) -> Plan:
     """Returns the plan with further changes, which are no turns of members. Each has one line."""
     text = [line for line in plan["text"].splitlines() if not line.startswith(NOTHING)]
-    rows = [line for line in plan["table"] if not line.startswith(NOTHING)]
-    changes = plan["changes"] + len(lines)
-    return {**plan, "changes": changes, "text": "\n".join([*lines, *text]), "table": [*rows, *lines]}
+    table = [line for line in plan["table"] if not line.startswith(NOTHING)]
+    below = [line for line in plan.get("notes", ()) if not line.startswith(NOTHING)]
+    changed: Plan = {**plan, "changes": plan["changes"] + len(lines), "text": "\n".join([*lines, *text])}
+    return with_notes({**changed, "table": table, "notes": below}, lines)
+
+
+def with_notes(plan: Plan, lines: t.Sequence[str]) -> Plan:
+    """Returns the plan with further lines below its table."""
+    return {**plan, "table": [*plan["table"], *lines], "notes": [*plan.get("notes", ()), *lines]}

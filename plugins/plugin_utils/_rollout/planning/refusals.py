@@ -1,10 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What speaks against a rollout, before anything is changed.
-
-Private to this collection.
-"""
+"""Finds what speaks against a rollout, before anything is changed."""
 
 from __future__ import annotations
 
@@ -13,22 +10,19 @@ import typing as t
 
 from ....module_utils._gate.contract import DEADLINES, FAIL, FORCED, NO_WORSE, STRICT, UNKNOWN, WAIT
 from ....module_utils._release.model import CHANGED, NEW
-from ..model import Values
-from .members import SILENT, Tier, host_of
+from .members import OUTSIDE, SILENT, Finding, Gate, Tier
 
-SELF = "self"
-# Rules for findings that any tier may have, as a descriptor's gate.findings has them.
-COMMON: dict[str, Values] = {"HTTP_THROUGH": {"follows": SELF}}
 FORCE = f"announce the outage and run with -e rollout_policy={FORCED} and rollout_forced_because"
 
 
-def rule_for(reason: Values, tier: Tier) -> Values:
-    """What the tier's descriptor says about a finding of its gate."""
-    return next((rule for rule in tier.descriptor["gate"]["findings"] if rule["code"] == reason["code"]), COMMON.get(reason["code"], {}))
-
-
 def refusals(tier: Tier, fixing: t.Collection[str], policy: str, outages: t.Container[str]) -> t.Iterator[str]:
-    """Why nothing of the tier may be changed, each a sentence with what would help. ``outages`` has the tiers whose only member may restart."""
+    """Yields why the tier must not change, and what would help. In ``outages``, an only member may restart."""
+    if policy != FORCED:
+        yield from unsupported(tier)
+    outside = ", ".join(each.host for each in tier.members if each.state == OUTSIDE and each.host not in tier.off)
+    if outside and tier.together:
+        split = f"all members must restart together, and --limit leaves out {outside}"
+        yield f"{tier.name}: {split}. Add them to the limit."
     if tier.tested.get("refusal"):
         yield tier.tested["refusal"]
     if policy == STRICT:
@@ -43,83 +37,71 @@ def refusals(tier: Tier, fixing: t.Collection[str], policy: str, outages: t.Cont
             f"back, or undo the change. To repair {tier.name} without it, run with -e rollout_policy={NO_WORSE}."
         )
         return
-    for change in tier.descriptor["update"]["refused"]:
+    for change in tier.refused:
         if any(change["difference"] in member.why for member in tier.rolled):
             yield f"{tier.name}: {change['advice']}"
     if not tier.stopping:
         return
     if not tier.gates:
         yield f"{tier.name}: nobody asked its gate, so whether {tier.stopping[0].host} may go is not known."
-    for cluster, result in tier.gates.items():
+    for cluster, gate in tier.gates.items():
         title = tier.name if cluster == tier.name else f"{tier.name} {cluster}"
-        if "verdict" not in result:
-            yield f"{title}: its gate did not answer ({result.get('msg') or 'no reason was told'}). What is unknown is never taken for good."
+        if gate.failure:
+            yield f"{title}: its gate did not answer ({gate.failure}). What is unknown is never taken for good."
             continue
-        findings = [reason for reason in result.get("reasons") or () if reason["code"] not in DEADLINES and not is_fixed(reason, tier, fixing)]
-        grave = [reason for reason in findings if is_grave(reason, tier, policy)]
-        for reason in grave:
-            subject = f"{reason['subject']} " if reason.get("subject") else ""
-            yield f"{title}: {subject}{reason['text']} ({reason['code']}) {advice(reason, tier)}"
+        findings = [each for each in gate.findings if each.code not in DEADLINES and not is_fixed(each, tier, fixing)]
+        grave = [each for each in findings if is_grave(each, policy)]
+        for finding in grave:
+            yield f"{title}: {finding} ({finding.code}) {advice(finding)}"
         if not grave and policy != FORCED and not (tier.name in outages and len(tier.members) == 1):
-            yield from shortage(title, tier, result)
+            yield from shortage(title, tier, gate)
 
 
-def unsupported(name: str, descriptor: Values, hosts: t.Mapping[str, Values | None], policy: str) -> t.Iterator[str]:
-    """Staged servers of a version outside the descriptor's range. A series (such as 6.0) that a member runs, or can roll back to, is accepted."""
-    if not descriptor["versions"] or policy == FORCED:
+def unsupported(tier: Tier) -> t.Iterator[str]:
+    """Refuses versions outside the descriptor's range, unless a member runs that series or can roll back to it."""
+    if not tier.versions:
         return
-    oldest, newest = descriptor["versions"]["oldest"], descriptor["versions"]["newest"]
-    staged = {host: told for host, told in hosts.items() if told}
-    in_use = {numbers(version)[:2] for told in staged.values() for version in versions_in_use(told)}
+    oldest, newest = tier.versions["oldest"], tier.versions["newest"]
+    in_use = {numbers(version)[:2] for member in tier.members for version in member.versions_in_use}
     refused: dict[str, list[str]] = {}
-    for host, told in staged.items():
-        version = numbers(told.get("version"))
+    for member in tier.members:
+        version = numbers(member.version)
         supported = numbers(oldest) <= version and version[: len(numbers(newest))] <= numbers(newest)
-        if told.get("state") in (NEW, CHANGED) and version and not supported and version[:2] not in in_use:
-            refused.setdefault(str(told["version"]), []).append(host)
+        if member.state in (NEW, CHANGED) and version and not supported and version[:2] not in in_use:
+            refused.setdefault(member.version, []).append(member.host)
     for text, names in refused.items():
         yield (
-            f"{name}: the image for {', '.join(names)} has version {text}. Supported are {oldest} to {newest}.x. "
+            f"{tier.name}: the image for {', '.join(names)} has version {text}. Supported are {oldest} to {newest}.x. "
             f"Use an image of a supported version, or run with -e rollout_policy={FORCED} and rollout_forced_because."
         )
 
 
-def versions_in_use(told: Values) -> list[t.Any]:
-    """Versions that a member runs, or has run as a last known good release."""
-    running = told.get("current_version") if told.get("state") in (NEW, CHANGED) else told.get("current_version", told.get("version"))
-    return [running, *(each.get("version") for each in told.get("proven") or ())]
+def numbers(version: str) -> tuple[int, ...]:
+    return tuple(int(part) for part in re.findall(r"\d+", version))
 
 
-def numbers(version: t.Any) -> tuple[int, ...]:
-    return tuple(int(part) for part in re.findall(r"\d+", str(version or "")))
+def is_grave(finding: Finding, policy: str) -> bool:
+    return finding.verdict == UNKNOWN or finding.refuses or (finding.verdict == FAIL and policy == STRICT)
 
 
-def is_grave(reason: Values, tier: Tier, policy: str) -> bool:
-    return bool(reason["verdict"] == UNKNOWN or rule_for(reason, tier).get("refuses") or (reason["verdict"] == FAIL and policy == STRICT))
+def advice(finding: Finding) -> str:
+    if finding.verdict == UNKNOWN:
+        return finding.advice or "Make it visible and run again; what is unknown is never taken for good."
+    return finding.advice or f"Fix it and run again, or leave it as it is by -e rollout_policy={NO_WORSE}."
 
 
-def advice(reason: Values, tier: Tier) -> str:
-    if rule_for(reason, tier).get("advice"):
-        return str(rule_for(reason, tier)["advice"])
-    if reason["verdict"] == UNKNOWN:
-        return "Make it visible and run again; what is unknown is never taken for good."
-    return f"Fix it and run again, or leave it as it is by -e rollout_policy={NO_WORSE}."
-
-
-def is_fixed(reason: Values, tier: Tier, fixing: t.Collection[str]) -> bool:
-    """Whether the finding ends with this rollout, or follows from what does."""
-    code, rule = reason["code"], rule_for(reason, tier)
-    hosts = {member.host for member in tier.members}
-    if rule.get("fixed") or host_of(reason) in tier.fixed:
-        return True
-    if (tier.name if rule.get("follows") == SELF else rule.get("follows")) in fixing:
+def is_fixed(finding: Finding, tier: Tier, fixing: t.Collection[str]) -> bool:
+    """Tells whether the finding ends with this rollout, or follows from something that does."""
+    cause = tier.name if finding.follows == "self" else finding.follows
+    if finding.fixed or finding.host in tier.fixed or cause in fixing:
         return True
     # Members that do not know each other have a gate about the containers of one host, and those are replaced.
-    return bool(host_of(reason)) and host_of(reason) not in hosts and str(code).startswith("CONTAINER_")
+    is_member = any(member.host == finding.host for member in tier.members)
+    return bool(finding.host) and not is_member and finding.code.startswith("CONTAINER_")
 
 
 def cure(tier: Tier) -> str:
-    """Only a host that did not answer has to be brought back."""
+    """Says how the tier gets enough members."""
     silent = [member.host for member in tier.members if member.state == SILENT and not member.has_failed]
     if silent:
         return f"Bring {', '.join(silent)} back"
@@ -127,13 +109,12 @@ def cure(tier: Tier) -> str:
     return f"Repair {tier.name} on {', '.join(broken)}" if broken else "Add members"
 
 
-def shortage(title: str, tier: Tier, result: Values) -> t.Iterator[str]:
-    """Whether the cluster cannot lose the members that have to stop, one at a time, even once all is well that is on its way."""
-    margin = result.get("margin")
+def shortage(title: str, tier: Tier, gate: Gate) -> t.Iterator[str]:
+    """Refuses a restart if the cluster can lose no member, even with those that are about to become healthy."""
+    margin = gate.margin
     if margin is None or tier.starts_first or tier.together:
         return
-    reasons = result.get("reasons") or ()
-    late = {host_of(reason) for reason in reasons if reason["verdict"] == WAIT or rule_for(reason, tier).get("follows")}
+    late = {finding.host for finding in gate.findings if finding.verdict == WAIT or finding.follows}
     coming = len(tier.members) if "" in late else len(late | tier.fixed)
     if margin + coming < 1:
         names = ", ".join(member.host for member in tier.stopping)

@@ -3,7 +3,10 @@
 
 from __future__ import annotations
 
+import copy
+
 import pytest
+import yaml
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe, describe_tree
@@ -38,8 +41,8 @@ def compose(image=f"192.0.2.1:5000/mongodb@sha256:{OLD}", memory="512m", volume=
             ["image mongodb 8.0.3 (aaaaaaaaaaaa) -> 8.0.4 (bbbbbbbbbbbb)", "compose.yml: mongodb.mem_limit 512m -> 1g"],
         ),
         ("compose.yml", compose(image="mongo:8.0.3"), compose(image="mongo:8.0.4"), ["image mongodb mongo:8.0.3 -> mongo:8.0.4"]),
-        ("compose.yml", compose(), compose(volume="      - ./data:/data\n"), ["compose.yml: mongodb.volumes with ./data:/data"]),
-        ("compose.yml", compose(volume="      - ./data:/data\n"), compose(), ["compose.yml: mongodb.volumes without ./data:/data"]),
+        ("compose.yml", compose(), compose(volume="      - ./data:/data\n"), ["compose.yml: mongodb.volumes adds [./data:/data]"]),
+        ("compose.yml", compose(volume="      - ./data:/data\n"), compose(), ["compose.yml: mongodb.volumes drops [./data:/data]"]),
         ("compose.yml", compose(), compose(setting="two"), ["compose.yml: mongodb.environment.SETTING one -> two"]),
         ("compose.yml", compose(), compose(password="hunter2"), ["compose.yml: mongodb.environment.MONGODB_PASSWORD changed"]),
         ("config/redis.conf", "maxmemory 256mb\nsave 1\n", "maxmemory 200mb\nsave 1\n", ["config/redis.conf: maxmemory 256mb -> 200mb"]),
@@ -61,10 +64,65 @@ def compose(image=f"192.0.2.1:5000/mongodb@sha256:{OLD}", memory="512m", volume=
 def test_reasons(path, old, new, reasons):
     found = describe(path, old.encode(), new.encode())
     assert "hunter" not in str(found)
-    assert found == reasons
+    assert [change.full for change in found] == reasons
 
 
 def test_a_tree_is_compared_file_by_file():
     before = [TreeFile("a.conf", b"x 1\n"), TreeFile("gone", b""), TreeFile("secrets/key", b"old", "0400", True), TreeFile("same", b"1")]
     after = [TreeFile("a.conf", b"x 2\n"), TreeFile("secrets/key", b"new", "0400", True), TreeFile("same", b"1"), TreeFile("come", b"")]
-    assert describe_tree(before, after) == ["a.conf: x 1 -> 2", "secrets/key: changed", "come: new", "gone: removed"]
+    assert list(map(str, describe_tree(before, after))) == ["a.conf: x 1 -> 2", "secrets/key: changed", "come: new", "gone: removed"]
+
+
+def services(**own):
+    """Two containers of an application and their proxy."""
+    proxy = {"environment": {"PLATFORM_IMAGE": own.get("image", "")}}
+    return yaml.safe_dump({"services": {"app": own, "app2": copy.deepcopy(own), "proxy": proxy}})
+
+
+LABEL = "novacorrente.certificate"
+WORDINGS = {
+    "a tag": (
+        ("compose.yml", services(image=f"r/a:1.4@sha256:{OLD}"), services(image=f"r/a:1.5@sha256:{NEW}")),
+        "image app 1.4 (aaaaaaaaaaaa) -> 1.5 (bbbbbbbbbbbb)",
+        {("image 1.4 -> 1.5", "inventory"), ("", "other")},
+    ),
+    "a variable": (
+        ("compose.yml", services(environment={"A": "x", "B": "y"}), services(environment={"A": "z", "C": "w"})),
+        "compose.yml: app.environment.A x -> z, app.environment.C set to w, app2.environment.A x -> z, and 3 more",
+        {("A x -> z, C set to w, B removed", "other")},
+    ),
+    "a list": (
+        ("compose.yml", "app:\n  entrypoint:\n  - launch.sh\n", "app:\n  entrypoint:\n  - boot.sh\n  - '300'\n"),
+        "compose.yml: app.entrypoint adds [boot.sh, 300] and drops [launch.sh]",
+        {("entrypoint changed", "other")},
+    ),
+    "lines without a key": (
+        ("waf.conf", 'SecRule token a\n"id:1"\n', 'SecRule token b\n"id:2"\n'),
+        "waf.conf: SecRule changed, lines changed",
+        {("waf.conf: SecRule changed, lines changed", "other")},
+    ),
+    "a certificate": (
+        ("compose.yml", f"labels:\n  {LABEL}: 1f\n", f"labels:\n  {LABEL}: 9b\n"),
+        f"compose.yml: labels.{LABEL} 1f -> 9b",
+        {("another certificate", "certificate")},
+    ),
+    "a certificate and more": (
+        ("compose.yml", f"labels:\n  {LABEL}: 1f\ncpus: 1\n", f"labels:\n  {LABEL}: 9b\ncpus: 2\n"),
+        f"compose.yml: labels.{LABEL} 1f -> 9b, cpus 1 -> 2",
+        {("another certificate, cpus 1 -> 2", "other")},
+    ),
+    "a secret": (
+        ("secrets/shared/env/TOKEN", "hunter1", "hunter2"),
+        "secrets/shared/env/TOKEN: changed",
+        {("TOKEN: changed", "inventory")},
+    ),
+    "a file that follows": (("job.yml", "a: 1\n", "a: 2\n"), "job.yml: a 1 -> 2", {("", "other")}),
+}
+
+
+@pytest.mark.parametrize(("file", "full", "short"), WORDINGS.values(), ids=WORDINGS)
+def test_a_change_has_two_wordings_and_a_kind(file, full, short):
+    path, *texts = file
+    found = describe_tree(*([TreeFile(path, text.encode(), secret="secrets" in path)] for text in texts))
+    assert found[0].full == full
+    assert {(change.short, change.kind) for change in found} == short

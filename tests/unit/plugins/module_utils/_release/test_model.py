@@ -8,6 +8,8 @@ import json
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import (
+    CERTIFICATE,
+    Change,
     Container,
     Seen,
     Wanted,
@@ -71,7 +73,7 @@ def test_the_state_of_a_member(seen, state, reason):
     if reason is None:
         assert reasons == []
     else:
-        assert any(reason in line for line in reasons)
+        assert any(reason in change.full for change in reasons)
 
 
 def row(**changes):
@@ -167,9 +169,9 @@ def test_proven_sets_are_remembered_newest_first():
 
 def test_a_renewed_certificate_is_nothing_to_go_back_from():
     known_good = [{"set": "s2", "release": "r2"}, {"set": "s1", "release": "r1"}]
-    label = "compose.yml: labels.novacorrente.certificate 1f0c... -> 9b2e..."
+    label = Change.of("another certificate", CERTIFICATE)
     assert add_known_good(known_good, "s3", "r3", lambda before: [label] if before == "r2" else []) == [{"set": "s2", "release": "r3"}, known_good[1]]
-    for reasons in ([], [label, "image neo4j 5.25 -> 5.26"], [f"{label}, neo4j.cpus 1 -> 2"]):
+    for reasons in ([], [label, Change.of("image neo4j 5.25 -> 5.26")]):
         assert add_known_good(known_good, "s3", "r3", lambda _before, reasons=reasons: reasons) == [{"set": "s3", "release": "r3"}, *known_good]
 
 

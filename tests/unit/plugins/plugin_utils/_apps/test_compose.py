@@ -135,7 +135,7 @@ def test_a_plan_names_the_old_and_the_new_tag():
         files({}, config)["release/compose.yml"].encode()
         for config in (IMAGE, image.ImageConfig(f"example.org/backend:1.1@sha256:{'b' * 64}", ["/entry"], ["serve"]))
     )
-    assert describe("compose.yml", old, new) == [f"image app 1.0 ({'a' * 12}) -> 1.1 ({'b' * 12})"]
+    assert list(map(str, describe("compose.yml", old, new))) == [f"image app 1.0 ({'a' * 12}) -> 1.1 ({'b' * 12})"]
 
 
 def test_volumes_of_the_image_and_of_other_applications_are_mounted():
@@ -149,7 +149,7 @@ def test_volumes_of_the_image_and_of_other_applications_are_mounted():
 def test_a_plan_names_the_volumes_that_a_release_loses():
     old = {"volumes": {"a": "/a", "b": "/b", "c": {"path": "/c", "from": "shop"}}}
     before, after = ([TreeFile("compose.yml", files(keys)["release/compose.yml"].encode())] for keys in (old, {"volumes": {"a": "/moved"}}))
-    assert [reason.split()[3] for reason in volumes_left(before, after)] == ["data/b,", "shop/data/c,"]
+    assert [reason.full.split()[3] for reason in volumes_left(before, after)] == ["data/b,", "shop/data/c,"]
 
 
 def test_secrets_and_files_get_known_values_only():

@@ -61,7 +61,9 @@ def test_members_are_known_by_what_they_said():
 @pytest.mark.parametrize(("other", "state"), [([], "changed"), (["compose.yml: services.neo4j.image 5.25 -> 5.26"], "current")])
 def test_a_renewal_restarts_neo4j_for_its_certificate_only(other, state):
     reasons = ["release old -> new", "compose.yml: labels.novacorrente.certificate 1f0c... -> 9b2e...", *other]
-    hosts = {"data3": {"neo4j_release": {**staged("changed", *reasons), "renews": True}}}
+    kinds = {reasons[0]: "release", reasons[1]: "certificate"}
+    changes = [{"full": full, "short": "", "kind": kind} for full, kind in kinds.items()]
+    hosts = {"data3": {"neo4j_release": staged("changed", *reasons, renews=True, changes=changes)}}
     found = rollout_members(["neo4j"], {"neo4j": ["data3"]}, hosts, {"neo4j": ["certificate"]})
     assert (found["neo4j"]["data3"]["state"], found["neo4j"]["data3"].get("certificate_waits", False)) == (state, bool(other))
 
@@ -335,7 +337,7 @@ def test_a_drifted_member_that_serves_is_no_broken_one():
         wanted, seen = Wanted("new", services), Seen("new", containers)
         state, reasons = compare(wanted, seen)
         assert state == "drifted"
-        return staged(state, *reasons, serving=serving(wanted, seen))
+        return staged(state, *map(str, reasons), serving=serving(wanted, seen))
 
     runs = Container("c", "cache", "running", "older")
     stray = Container("s", "old", "running", "new")

@@ -14,10 +14,15 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FORCED, STRICT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.refusals import unsupported
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[5]
 TIERS = {path.parts[-3]: complete(yaml.safe_load(path.read_text(encoding="utf-8"))) for path in REPOSITORY.glob("roles/*/meta/tier.yml")}
+
+
+def unsupported(tier, hosts, policy):
+    refused = plan(TIERS, {tier: hosts}, {}, {}, {}, policy)["refused"]
+    return [text for text in refused if "Supported are" in text]
 
 
 def told(version: str, running: str = "", state: str = "", **more: t.Any) -> dict[str, t.Any]:
@@ -46,12 +51,12 @@ def told(version: str, running: str = "", state: str = "", **more: t.Any) -> dic
 )
 def test_versions_outside_the_range_are_refused(tier: str, members: list[dict[str, t.Any] | None], refused: bool) -> None:
     hosts = {f"data{number}": member for number, member in enumerate(members)}
-    assert bool(list(unsupported(tier, TIERS[tier], hosts, STRICT))) == refused
-    assert not list(unsupported(tier, TIERS[tier], hosts, FORCED))
+    assert bool(list(unsupported(tier, hosts, STRICT))) == refused
+    assert not list(unsupported(tier, hosts, FORCED))
 
 
 def test_the_refusal_names_hosts_version_and_range() -> None:
-    (text,) = unsupported("redis", TIERS["redis"], {"a": told("6.2.22"), "b": told("6.2.22")}, STRICT)
+    (text,) = unsupported("redis", {"a": told("6.2.22"), "b": told("6.2.22")}, STRICT)
     assert text.startswith("redis: the image for a, b has version 6.2.22. Supported are 7.0 to 8.x.")
 
 
