@@ -104,6 +104,7 @@ class Staged(t.TypedDict, total=False):
     release: str
     current: str
     reasons: list[str]
+    changes: list[dict[str, str]]
     version: str
     proven: list[KnownGood]
     release_images: dict[str, list[str]]
