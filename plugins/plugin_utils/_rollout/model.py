@@ -104,6 +104,7 @@ class Staged(t.TypedDict, total=False):
     release: str
     current: str
     reasons: list[str]
+    changes: list[dict[str, str]]
     version: str
     proven: list[KnownGood]
     release_images: dict[str, list[str]]
@@ -122,6 +123,8 @@ class PlannedMember(t.TypedDict):
     why: str
     stays: str
     broken: t.NotRequired[bool]
+    # The parts of `why`, each with the fields of a Change.
+    changes: t.NotRequired[list[dict[str, str]]]
 
 
 class PlannedTier(t.TypedDict):
@@ -148,6 +151,7 @@ class Plan(t.TypedDict):
     tiers: dict[str, PlannedTier]
     text: str
     table: list[str]
+    notes: t.NotRequired[list[str]]
 
 
 @dataclasses.dataclass(frozen=True)
