@@ -1,12 +1,8 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The Compose files and secret files of an application's release. Pure.
 
 A member is the application's containers and, where it has a port or needs one, a proxy. The application is started by a launcher, which runs in the host's
 static BusyBox and puts the secret files into the environment. So the image needs no shell, and the engine never sees a secret.
-
-Private to this collection.
 """
 
 from __future__ import annotations
@@ -61,7 +57,7 @@ class Member:
     ``tokens`` are those that its callers may show, and empty where it takes requests from anyone.
     """
 
-    app: App
+    app: dict[str, t.Any]
     image: ImageConfig
     host: str
     address: str

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads applications, and what their services offer, from the variables of a run.
-
-Private to this collection.
-"""
+"""Reads applications, and what their services offer, from the variables of a run."""
 
 from __future__ import annotations
 
@@ -105,7 +100,7 @@ class Applications:
         self.outline = functools.cache(functools.partial(outline_of, self.inventory))
 
     @property
-    def outlines(self) -> dict[str, spec.App]:
+    def outlines(self) -> dict[str, spec.Application]:
         return {name: self.outline(name) for name in self.data_names}
 
     @functools.cached_property
@@ -131,12 +126,12 @@ class Applications:
         return relatives.marks_of(self.outline(name), self.wanted(name, None)["data"], uses)
 
     # pylint: disable-next=dangerous-default-value
-    def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.App:
+    def read(self, name: str, only: t.Container[str] = spec.KEYS) -> spec.Application:
         app, problems = spec.parse(name, self.inventory.application(name, only), only)
         problems = problems or [*services.problems(app, self.providers), *references.problems(app, self.providers)]
         if problems:
             raise ApplicationError("\n".join(map(str, problems)))
-        return tier.at_size(app, self.catalog[name]["size"])
+        return t.cast(spec.Application, tier.at_size(app, self.catalog[name]["size"]))
 
     def settings_of(self, service: str) -> services.Fields:
         """The provider's addresses, and the variables that its descriptor names, as its first member has them."""
@@ -237,7 +232,8 @@ class Applications:
 
     def member(self, name: str, other_image: str = "") -> compose.Member:
         """The application on this host, or in its cluster."""
-        app, value = self.read(name), self.inventory.value
+        app: dict[str, t.Any] = dict(self.read(name))
+        value = self.inventory.value
         app["image"] = other_image or app["image"]
         config = self.image_of(name, other_image)
         store = {} if app["kubernetes"] else value("__platform_otel_store", {})
@@ -328,10 +324,10 @@ class Applications:
         return found + [services.account_of(offer, self.fields(name, service, None, login), "absent") for name, login in ended]
 
 
-def outline_of(inventory: Inventory, name: str) -> spec.App:
+def outline_of(inventory: Inventory, name: str) -> spec.Application:
     """An application with the keys that tell its code and its data. Validation reports its problems."""
     keys = {*spec.SHAPING, "image", "build", "volumes", "writable", "files"}
-    return spec.parse(name, inventory.application(name, keys), keys)[0]
+    return t.cast(spec.Application, spec.parse(name, inventory.application(name, keys), keys)[0])
 
 
 def default_of(role: str, name: str) -> t.Any:

@@ -1,5 +1,3 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads an application's keys `alerts`, `dashboard` and `metrics_port`, and makes their sections of its tier. Pure."""
 
@@ -70,13 +68,13 @@ def rule(value: t.Any) -> Values:
     return {key: given for key, given in found.items() if given}
 
 
-def rules_of(app: Values) -> list[Values]:
+def rules_of(app: t.Mapping[str, t.Any]) -> list[Values]:
     """The application's own rules, with the labels by which alerts are routed and silenced."""
     defaults = {"severity": "warning", "tier": app["name"]}
     return [{**each, "labels": {**defaults, **each.get("labels", {})}} for each in app["alerts"]]
 
 
-def collector_of(app: Values) -> Values | None:
+def collector_of(app: t.Mapping[str, t.Any]) -> Values | None:
     if not app["metrics_port"]:
         return None
     ports = {app["name"]: app["metrics_port"]}

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The keys of an application, and how an entry of platform_apps is read. Pure.
-
-Private to this collection.
-"""
+"""The keys of an application, and how an entry of platform_apps is read. Pure."""
 
 from __future__ import annotations
 
@@ -30,7 +25,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
-App = dict[str, t.Any]
+# An application whose keys are not checked, for code that reads them by variable or gets only some of them.
+App = t.Mapping[str, t.Any]
 
 # Names become those of directories, Compose projects, accounts and variables.
 NAME = re.compile(r"(?=.{1,32}$)[a-z][a-z0-9]*([-_][a-z0-9]+)*")
@@ -42,6 +38,91 @@ USER_NAME = v.matching(r"[A-Za-z0-9_][\w.@-]{0,63}", "a user name of letters, di
 STEP_COMMANDS = ("smoke_test", "after_deploy", "before_rollback", "after_restore")
 COMMANDS = ("command", "entrypoint", "before_deploy", "health_command", *STEP_COMMANDS)
 DAY = 86400
+
+
+class Application(t.TypedDict):
+    """Holds an application with all defaults. KEYS has the keys of its entry, and `parse` adds the others."""
+
+    image: str  # None if it is not read, or not built yet
+    build: dict[str, t.Any] | None
+    update: str
+    hosts: str
+    kubernetes: dict[str, t.Any] | None
+    command: list[str] | None
+    entrypoint: list[str] | None
+    env: dict[str, str]
+    secrets: dict[str, str]
+    secret_files: dict[str, str]
+    files: dict[str, t.Any]
+    uses: dict[str, dict[str, t.Any]]
+    data_name: str
+    before_deploy: list[str] | None
+    before_deploy_seconds: int
+    smoke_test: list[str] | None
+    after_deploy: list[str] | None
+    before_rollback: list[str] | None
+    after_restore: list[str] | None
+    test_release: dict[str, t.Any]
+    copies: dict[str, t.Any]
+    schedule: str
+    once: bool
+    singleton: bool
+    stateful: dict[str, int]
+    port: int
+    ports: list[int]
+    aliases: list[str]
+    protocol: str
+    health: str
+    health_port: int
+    health_command: list[str] | None
+    routes: list[routes.Route]
+    logins: dict[str, str]
+    tcp_ports: dict[int, int]
+    sticky: str
+    maintenance: bool
+    retry: bool
+    assets: bool
+    probe: list[dict[str, str]] | None
+    probe_session: dict[str, t.Any] | None
+    security_headers: str
+    metrics: str
+    metrics_port: int
+    alerts: list[dict[str, t.Any]]
+    dashboard: dict[str, t.Any] | None
+    max_body_mib: int
+    drain_seconds: int
+    host_port: int | None
+    timeout_seconds: int
+    stop_seconds: int
+    drain_first: bool
+    strategy: str
+    order: int
+    replicas: int
+    memory_mib: int
+    cpus: float
+    user: str
+    allow_root: bool
+    read_only: bool
+    writable: list[str]
+    scratch_mib: int | None
+    volumes: dict[str, volumes.Volume]
+    capabilities: list[str]
+    name: str
+    unread: list[str]
+    external: dict[str, external.Service]
+    follows_host: bool
+    kind: str
+    slots: dict[str, int]
+    starts_first: bool
+    requests: list[routes.Request]
+    smoke: list[routes.Request]
+    has_session: bool
+    host_name: str
+    called: bool
+    migrates: bool
+    step_commands: list[str]
+    names: list[str]
+    proxy_memory_mib: t.NotRequired[int]
 
 
 class Key(t.NamedTuple):
@@ -162,12 +243,13 @@ class AppProblem(Problem):
 
 
 # pylint: disable-next=dangerous-default-value
-def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[App, list[AppProblem]]:
+def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[dict[str, t.Any], list[AppProblem]]:
     """An application with all defaults, and what is wrong with it. Keys outside ``only`` are not read, and keep their defaults.
 
     The application's ``unread`` has the keys with a problem.
     """
-    app: App = {"name": name, "unread": list(KEYS), "external": {}, **{key: copy.copy(each.default) for key, each in KEYS.items()}}
+    app: dict[str, t.Any] = {"name": name, "unread": list(KEYS), "external": {}}
+    app.update({key: copy.copy(each.default) for key, each in KEYS.items()})
     if not NAME.fullmatch(name) or name.endswith(("-b", "_b", "-job", "-once")):
         accepted = "at most 32 small letters, digits, - and _, beginning with a letter and not ending in -b, _b, -job or -once"
         return app, [AppProblem(name, "", None, "has a name that cannot be used", accepted)]
@@ -220,7 +302,7 @@ def build_problems(name: str, image: t.Any) -> list[AppProblem]:
     return []
 
 
-def add_external(app: App, uses: t.Any) -> list[AppProblem]:
+def add_external(app: dict[str, t.Any], uses: t.Any) -> list[AppProblem]:
     """Gives the application its services outside the platform, and their files."""
     try:
         app["external"] = external.services_in(uses)

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kubernetes as an application's target: the entries of platform_kubernetes, and an application's key `kubernetes`. Pure.
-
-Private to this collection.
-"""
+"""Reads the entries of platform_kubernetes, and an application's key `kubernetes`. Pure."""
 
 from __future__ import annotations
 
@@ -183,13 +178,13 @@ def schedule_of(schedule: str) -> str:
     return " ".join(fields) if due.either or "*" in (fields[2], fields[4]) else ""
 
 
-def queue_of(app: Values) -> str:
+def queue_of(app: t.Mapping[str, t.Any]) -> str:
     """The name of the queue by which KEDA scales an application, if it does."""
     scale = app["kubernetes"]["autoscale"]
     return str(scale["queue"]["name"]) if scale and scale["queue"] else ""
 
 
-def entrance(app: Values, cluster: Values) -> tuple[list[str], int]:
+def entrance(app: t.Mapping[str, t.Any], cluster: Values) -> tuple[list[str], int]:
     """The addresses and the port at which the edge and Prometheus reach an application's pods."""
     own = app["kubernetes"]
     if app["kind"] != "web" or cluster["gateway"]:

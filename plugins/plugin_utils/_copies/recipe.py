@@ -42,7 +42,8 @@ def copy_of(member: compose.Member, app: App, host_name: str, usernames: dict[st
         username = own["user"] or services.username_of(member.app["data_name"], offer, "")
         uses[name] = {**fields, "username": usernames.setdefault(name, username), "password": placeholder("password")}
     domain = host_name or member.domain
-    return dataclasses.replace(member, app=app, providers=providers, uses=uses, domain=domain, host="copy", proxy_image="")
+    copy = dataclasses.replace(member, app=dict(app), providers=providers, uses=uses, domain=domain)
+    return dataclasses.replace(copy, host="copy", proxy_image="")
 
 
 def stores_of(copy: compose.Member) -> list[dict[str, t.Any]]:

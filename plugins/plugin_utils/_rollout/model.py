@@ -1,20 +1,19 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The data of a rollout: a plan has turns, and a turn has steps.
-
-Private to this collection.
-"""
+"""Defines the data of a rollout: a plan has turns, and a turn has steps."""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
+from .._base.values import Values as Values
 from .steps import steps as kinds
 from .steps.steps import Step
 
-Values = t.Mapping[str, t.Any]
+# A JSON object that is only passed on. Values is one whose items are not checked, so it is only for decoding.
+Json = t.Mapping[str, object]
+# How a turn has ended. run/state.py explains the values.
+Outcome = t.Literal["done", "back", "failed", "lost", "unclear"]
 
 # Which way a member goes: to its staged release, to an older one by rollback.yml, back because another member
 # failed, or back after its own failure.
@@ -34,6 +33,7 @@ class Update(t.TypedDict):
     tested: bool
     drain_first: bool
     singleton: bool
+    downgrade: str
 
 
 class Finding(t.TypedDict):
@@ -68,7 +68,7 @@ class Offers(t.TypedDict):
 
 
 class Entry(t.TypedDict):
-    """What the engine reads of a tier in the catalog. _catalog/descriptor.py explains the keys."""
+    """Holds what the engine reads of a tier in the catalog. _catalog/descriptor.py explains the keys."""
 
     name: str
     kind: str
@@ -82,9 +82,9 @@ class Entry(t.TypedDict):
     images: list[str]
     uses: list[str]
     clients: list[str]
-    ports: list[Values]
-    routes: list[Values]
-    remote: Values | None
+    ports: list[Json]
+    routes: list[Json]
+    remote: Json | None
     backend: Backend | None
     offers: Offers | None
     update: Update
@@ -92,13 +92,18 @@ class Entry(t.TypedDict):
     backup: Backup
 
 
+Tiers = t.Mapping[str, Entry]
+
+
 class KnownGood(t.TypedDict):
     set: str
     release: str
+    version: t.NotRequired[str]
+    caught_up_from: t.NotRequired[str]
 
 
 class Staged(t.TypedDict, total=False):
-    """What staging has reported of a member. It is empty if the host did not answer. See the module release."""
+    """Holds what staging has reported of a member. It is empty if the host did not answer. See the module release."""
 
     state: str
     release: str
@@ -106,10 +111,14 @@ class Staged(t.TypedDict, total=False):
     reasons: list[str]
     version: str
     proven: list[KnownGood]
+    kept: list[KnownGood]
+    running: list[str]
+    behind: bool
     release_images: dict[str, list[str]]
     slot: str
     starts_first: bool
     slot_to_drain: str
+    slots_to_drain: dict[str, str]
     unfinished: bool
     only_scales: bool
     # On Kubernetes: its pods still admit other clients than the edge.
@@ -140,7 +149,7 @@ class PlannedTier(t.TypedDict):
 
 
 class Plan(t.TypedDict):
-    """A dictionary, because users read it as `rollout.plan` and as JSON. The filter rollout_plan documents the keys."""
+    """Says who changes, in which order. Users read it as `rollout.plan`, and the filter rollout_plan documents it."""
 
     changes: int
     refused: list[str]
@@ -150,9 +159,52 @@ class Plan(t.TypedDict):
     table: list[str]
 
 
+class Rollout(t.TypedDict, total=False):
+    """Describes the run in the variable `rollout`."""
+
+    run: str
+    started: float
+    keeper: str
+    keeper_root: str
+    lock_hosts: dict[str, str]
+    plan: Plan
+    back_to: str
+    back_sets: dict[str, str]
+    refusal: str
+
+
+class Result(t.TypedDict, total=False):
+    """Tells how a step has ended. A dictionary, because tasks return it, with all other keys of the module's answer."""
+
+    failed: bool
+    changed: bool
+    msg: str
+    # Lines to show now, lines for the report, and the hosts that did not answer.
+    said: list[str]
+    notes: list[str]
+    silent: list[str]
+    facts: Json
+    # Of a task in a loop.
+    results: list[Result]
+    # Of a switch.
+    release: str
+    slot: str
+    begun: float
+    # Of a gate.
+    verdict: str
+    reasons: list[Json | str]
+    observed: Json
+    elapsed: float
+    # Of silences by URL, of a recovery point, and of a host's maintenance.
+    ids: dict[str, str]
+    has_point: bool
+    rebooted: float
+    waits: str
+
+
 @dataclasses.dataclass(frozen=True)
 class Target:
-    """A member's ``release`` after the turn, its ``current`` one, and why it ``stays`` once it has started."""
+    """Holds a member's ``release`` after the turn, its ``current`` one, and why it ``stays`` once it has started."""
 
     release: str
     current: str
@@ -161,7 +213,7 @@ class Target:
 
 @dataclasses.dataclass(frozen=True)
 class Turn:
-    """Steps for one host, or for several that take them at the same time."""
+    """Holds steps for one host, or for several that take them at the same time."""
 
     kind: str
     tier: str
@@ -201,10 +253,10 @@ class Turn:
 
     @property
     def tiers(self) -> list[str]:
-        """The tiers that its steps are about."""
+        """Returns the tiers that its steps are about."""
         return list(dict.fromkeys(step.tier for step in self.steps if step.tier))
 
-    def as_dict(self) -> dict[str, t.Any]:
+    def as_dict(self) -> dict[str, object]:
         found = dict(vars(self))
         for name in ("steps", "undrain", "withdraw", "always"):
             found[name] = [step.as_dict() for step in found[name]]
@@ -224,15 +276,15 @@ class Turn:
 
 @dataclasses.dataclass(frozen=True)
 class HostStep:
-    """A step for one host. ``earlier`` has the results of the steps before it in the turn, by their name."""
+    """Holds a step for one host. ``earlier`` has the results of the steps before it in the turn, by their name."""
 
     turn: Turn
     host: str
     step: Step
-    earlier: t.Mapping[str, Values] = dataclasses.field(default_factory=dict)
+    earlier: t.Mapping[str, Result] = dataclasses.field(default_factory=dict)
 
     @property
-    def switched(self) -> Values:
+    def switched(self) -> Result:
         return self.earlier.get(kinds.Switch.name, {})
 
 

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of what the engine asks of a driver, and of the answers."""
+"""Defines the calls that the engine gives to a driver, and their answers."""

@@ -1,29 +1,23 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keeps track of the engine's flows for a driver, so that it only has to make calls. Pure.
-
-Private to this collection.
-"""
+"""Keeps track of the engine's generators for a driver, so that it only has to make calls. Pure."""
 
 from __future__ import annotations
 
 import dataclasses
 import typing as t
 
-from ..model import Values
-from ..steps.calls import Call
-from .requests import Calls, Planned, Progress, Together
+from ..model import Json
+from .requests import Call, Calls, Planned, Progress, Together
 
 
 @dataclasses.dataclass(eq=False)
 class Branch:
-    """A flow that has begun. It goes on when none of its ``children`` is left."""
+    """Tracks a generator that has begun. It goes on when none of its ``children`` is left."""
 
-    generator: Calls[t.Any]
+    generator: Calls[object]
     parent: Branch | None = None
     children: int = 0
-    returned: t.Any = None
+    returned: object = None
 
 
 Due = list[tuple[Branch, Call]]
@@ -31,8 +25,8 @@ Due = list[tuple[Branch, Call]]
 Tell = t.Callable[[Progress | Planned], float]
 
 
-def advance(branch: Branch, answer: Values | None, tell: Tell) -> Due:
-    """Gives a strand the answer to its call, or starts it without one. Returns the calls that are due because of it."""
+def advance(branch: Branch, answer: Json | None, tell: Tell) -> Due:
+    """Gives a branch the answer to its call, or starts it without one. Returns the calls that are due because of it."""
     while True:
         try:
             request = next(branch.generator) if answer is None else branch.generator.send(answer)

@@ -1,12 +1,8 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Makes a tier's entry of the record from the release sets that its members keep. Pure.
 
 An application needs this once, on a platform from before the record. A service and an application in a cluster never
 change while a member is off, so their members' own files are complete, and the record does not store them.
-
-Private to this collection.
 """
 
 from __future__ import annotations
@@ -14,22 +10,24 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._desired.model import App, ReleaseSet
-from ..model import Values
+from ..model import KnownGood, Staged
 
 # In format version 5, a key of a member's first set after missed rollouts. Its value is the last set before them.
-CAUGHT_UP = "caught_up_from"
+CAUGHT_UP: t.Final = "caught_up_from"
+# By host, the release of each set.
+OwnSets = t.Mapping[str, t.Mapping[str, str]]
 
 
-def kept_by(told: Values) -> t.Sequence[Values]:
+def kept_by(told: Staged) -> t.Sequence[KnownGood]:
     """Returns the sets that a member can be given, the newest first. That includes those which a rollback has left."""
     return told.get("kept", told.get("proven")) or ()
 
 
-def images_of(told: Values, release: str) -> list[str]:
+def images_of(told: Staged, release: str) -> list[str]:
     return list(told.get("release_images", {}).get(release, ()))
 
 
-def own_sets(host: str, members: t.Mapping[str, Values]) -> dict[str, str]:
+def own_sets(host: str, members: t.Mapping[str, Staged]) -> dict[str, str]:
     """Returns the member's release by set. A set that it has made by catching up gets the name that the others use."""
     others = {each["set"] for other, told in members.items() if other != host for each in kept_by(told)}
     found = {}
@@ -41,7 +39,7 @@ def own_sets(host: str, members: t.Mapping[str, Values]) -> dict[str, str]:
     return found
 
 
-def complete(one: ReleaseSet, members: t.Mapping[str, Values], sets: t.Mapping[str, Values], is_app: bool) -> None:
+def complete(one: ReleaseSet, members: t.Mapping[str, Staged], sets: OwnSets, is_app: bool) -> None:
     """Adds the members that the set's run has left unchanged, or has not reached when it recorded the set."""
     is_newest = all(name <= one.name for own in sets.values() for name in own)
     for host, told in members.items():
@@ -58,8 +56,8 @@ def complete(one: ReleaseSet, members: t.Mapping[str, Values], sets: t.Mapping[s
             one.releases[host] = before
 
 
-def adopted(members: t.Mapping[str, Values], is_app: bool) -> App:
-    """``members`` has by host the keys `current`, `proven`, `kept` and `release_images`, and maybe `running`."""
+def adopted(members: t.Mapping[str, Staged], is_app: bool) -> App:
+    """Returns the entry for ``members``, which have `current`, `proven`, `kept`, `release_images`, maybe `running`."""
     sets = {host: own_sets(host, members) for host in members}
     withdrawn = set()
     for told in members.values():

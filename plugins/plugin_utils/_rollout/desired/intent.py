@@ -1,12 +1,8 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a rollout changes the record of what should run. Pure, but the functions change the record that they are given.
+"""Changes the record of what should run for a rollout. The functions change the record that they are given.
 
 A rollout announces its sets before its first change, commits those that pass their final gate, and at its end drops
 what nobody runs. operations.py has the changes by a restore.
-
-Private to this collection.
 """
 
 from __future__ import annotations
@@ -17,7 +13,7 @@ import typing as t
 
 from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import App, Desired, Host, Member, ReleaseSet
-from ..model import Entry, Values
+from ..model import Entry, Staged
 from ..planning import members
 from ..run.state import Run
 from . import adoption
@@ -35,7 +31,7 @@ def is_singleton(entry: Entry) -> bool:
 
 
 def next_generation(desired: Desired, now: float) -> float:
-    """``now`` is when the run took the lock, so it outranks what a dead run has written on one lock host only."""
+    """Returns at least ``now``, when the run took the lock, to outrank what a dead run wrote on one lock host."""
     return round(max(desired.generation + 0.001, now), 3)
 
 
@@ -43,17 +39,19 @@ def next_generation(desired: Desired, now: float) -> float:
 
 
 def has_foreign_release(app: App, host: str, member: Member) -> bool:
-    """Whether a run that does not write the record, such as one of an earlier version, has started the member."""
+    """Tells whether a run that does not write the record, as of an earlier version, has started the member."""
     is_newer = member.current in member.running and member.started.get(member.current, 0) >= app.changed
     return is_newer and not any(reconcile.has(each, host, member.current) for each in app.allowed)
 
 
-def learn(desired: Desired, name: str, hosts: t.Mapping[str, Host], histories: t.Mapping[str, Values]) -> None:
+def learn(desired: Desired, name: str, hosts: t.Mapping[str, Host], histories: t.Mapping[str, Staged]) -> None:
     """Adds what the members of an application keep and the record lacks. ``histories`` has those members by host."""
     seen = {host: hosts[host].members[name] for host in histories}
     app = desired.apps.get(name)
     if app is None or any(has_foreign_release(app, host, member) for host, member in seen.items()):
-        told = {host: {**histories[host], **vars(member)} for host, member in seen.items()}
+        told: dict[str, Staged] = {}
+        for host, member in seen.items():
+            told[host] = {**histories[host], "current": member.current, "running": member.running}
         found = adoption.adopted(told, is_app=True)
         if app:
             hosts_before = [host for host in app.hosts if host not in found.hosts]
@@ -71,7 +69,7 @@ def learn(desired: Desired, name: str, hosts: t.Mapping[str, Host], histories: t
 
 
 def include_absent(app: App, run: Run, name: str) -> None:
-    """A host that was off when the entry was made is not in it, so a change would not fence its member."""
+    """Adds the hosts that are off. A change would not fence a member that the entry lacks."""
     app.hosts += [host for host in run.catalog[name]["hosts"] if host in run.off and host not in app.hosts + app.left]
 
 
@@ -79,7 +77,7 @@ def include_absent(app: App, run: Run, name: str) -> None:
 
 
 def agrees(one: ReleaseSet, releases: t.Mapping[str, str]) -> bool:
-    """Whether the hosts that both have get the same releases, and there is such a host."""
+    """Tells whether the hosts that both have get the same releases, and there is such a host."""
     shared = [host for host in releases if host in one.releases and host not in one.pending]
     return bool(shared) and all(one.releases[host] == releases[host] for host in shared)
 
@@ -100,7 +98,7 @@ def planned_images(run: Run, tier: str) -> list[str]:
 
 
 def is_catching_up(run: Run, tier: str) -> bool:
-    """Whether the members get the set that should run already. That makes no new set, point or migration."""
+    """Tells whether the members get the set that should run already. That makes no new set, point or migration."""
     app = run.desired.apps.get(tier)
     if not app or not app.current:
         return False
@@ -117,7 +115,7 @@ def is_catching_up(run: Run, tier: str) -> bool:
 def deployed_set(run: Run, tier: str, app: App) -> ReleaseSet:
     """Returns the set that a deployment brings."""
     releases, catches_up = planned_releases(run, tier), is_catching_up(run, tier)
-    found = ReleaseSet(app.set if catches_up else run.record.rollout["run"], {}, planned_images(run, tier))
+    found = ReleaseSet(app.set if catches_up else run.rollout["run"], {}, planned_images(run, tier))
     # A host that is off has its release already if the same version was deployed before.
     for earlier in reversed([*app.coming, *app.sets]):
         if agrees(earlier, releases) or (catches_up and earlier is app.current):

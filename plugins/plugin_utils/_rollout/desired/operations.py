@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a restore or a rollback with data changes the record of what should run. Pure, but it changes the record.
-
-Private to this collection.
-"""
+"""Changes the record of what should run for a restore or a rollback with data, without any I/O."""
 
 from __future__ import annotations
 
@@ -13,7 +8,7 @@ import typing as t
 
 from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import OPENING, REPLACING, STARTING, Desired, Host, Operation
-from ..model import Entry
+from ..model import Tiers
 
 # Seconds within which the same command takes up an operation whose data are in place, and does not replace them again.
 REPEATED = 86400
@@ -24,7 +19,7 @@ def joined(*lists: t.Iterable[str]) -> list[str]:
 
 
 def overlaps(one: Operation, apps: t.Iterable[str], stores: t.Iterable[str]) -> bool:
-    """Applications with different databases share a store, so that counts only where one of the two holds none."""
+    """Tells whether they share an application. A common store counts only if one of the two holds no application."""
     names = set(apps)
     return bool(names & set(one.apps) if names and one.apps else set(stores) & set(one.stores))
 
@@ -75,7 +70,7 @@ def fence(desired: Desired, operation: Operation) -> None:
             desired.apps[name].epoch = desired.generation
 
 
-def go_on(desired: Desired, operation: Operation, catalog: t.Mapping[str, Entry], has_changed: bool) -> None:
+def go_on(desired: Desired, operation: Operation, catalog: Tiers, has_changed: bool) -> None:
     """Lets the applications start. If the data have changed, those that follow from them have to be rebuilt."""
     operation.phase = STARTING
     if not has_changed:
@@ -89,16 +84,17 @@ def go_on(desired: Desired, operation: Operation, catalog: t.Mapping[str, Entry]
             desired.apps[name].attempt = ""
 
 
-def keep_holding(desired: Desired, operation: Operation, names: t.Collection[str], **changes: t.Any) -> None:
+def keep_holding(desired: Desired, operation: Operation, names: t.Collection[str]) -> Operation:
     """Splits off the applications and pages whose data are not whole."""
     apps = [name for name in operation.apps if name in names]
     pages = [name for name in operation.pages if name in names]
-    desired.operations.append(dataclasses.replace(operation, apps=apps, pages=pages, phase=REPLACING, **changes))
+    desired.operations.append(dataclasses.replace(operation, apps=apps, pages=pages, phase=REPLACING))
     operation.apps = [name for name in operation.apps if name not in names]
     operation.pages = [name for name in operation.pages if name not in names]
+    return desired.operations[-1]
 
 
-def resume(desired: Desired, asked: t.Collection[str], catalog: t.Mapping[str, Entry]) -> None:
+def resume(desired: Desired, asked: t.Collection[str], catalog: Tiers) -> None:
     """Lets the applications of resume_apps start on the data as they are."""
     for each in list(desired.operations):
         if each.phase != REPLACING or not ("all" in asked or set(asked) & set(each.apps)):

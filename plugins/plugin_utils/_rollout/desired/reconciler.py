@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The flows that read and write the record of what should run, and compare it with the hosts.
-
-intent.py and operations.py decide what is written. Private to this collection.
-"""
+"""Reads and writes the record of what should run, and checks the hosts. intent.py and operations.py change it."""
 
 from __future__ import annotations
 
@@ -15,12 +10,13 @@ import typing as t
 from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import CLOSING, OPENING, STARTING, Desired, Host
 from ..._base.playbook_options import names_in
-from ..calls.answers import Answer, LockAnswer
-from ..calls.requests import Calls, Together
-from ..model import Values
+from ..calls.answers import StateAnswer
+from ..calls.kinds import ExchangeState, LockNotes, Say, StateOptions
+from ..calls.requests import Calls, Together, ask
+from ..model import Json
 from ..run.state import DONE, LOST, REBUILT, RECORD, Run
 from ..steps import calls
-from ..steps.calls import Call
+from ..steps.context import Settings, settings_of
 from ..turns.parallel import Turns
 from . import intent, operations
 
@@ -30,7 +26,7 @@ HOLDING = (reconcile.FINISH, reconcile.RESUME, reconcile.OPEN)
 
 @dataclasses.dataclass
 class Reconciler:
-    """``hosts`` are all that the run can ask."""
+    """Brings the record and the hosts in line. ``hosts`` are all that the run can ask."""
 
     run: Run
     hosts: t.Sequence[str]
@@ -38,58 +34,57 @@ class Reconciler:
     warnings: list[str]
 
     @property
-    def variables(self) -> Values:
-        return self.context(self.hosts[0]).variables
+    def settings(self) -> Settings:
+        return settings_of(self.context(self.hosts[0]))
 
     @property
     def is_limited(self) -> bool:
-        """Whether --limit leaves out a host, or the run goes on without one that could not be staged."""
+        """Tells whether --limit leaves out a host, or the run goes on without one that could not be staged."""
         hosts = {host for entry in self.run.catalog.values() for host in entry["hosts"]}
         return bool((hosts - set(self.hosts) | self.run.silent()) - set(self.run.off))
 
     def command(self, words: t.Sequence[str]) -> str:
         """Returns a command of `corrente` for this inventory."""
-        environment = str(self.variables.get("inventory_dir") or "").rpartition("/")[2]
+        environment = str(self.settings.get("inventory_dir") or "").rpartition("/")[2]
         return shlex.join(["corrente", *(["-e", environment] if environment else []), *words])
 
     # The hosts
 
-    def tell(self, host: str, dry: bool = False, **options: t.Any) -> Calls[Answer]:
+    def tell(self, host: str, dry: bool = False, **options: t.Unpack[StateOptions]) -> Calls[StateAnswer]:
         """Gives one host the record, and returns what it has."""
         apps = [name for name, entry in self.run.catalog.items() if intent.is_recorded(entry)]
-        arguments = {"desired": self.run.desired.as_dict(), "apps": apps, "host": host, **options}
-        arguments["root"] = self.context(host).variables["platform_root"]
-        call = Call("desired_state", arguments, host=host, dry=dry or self.run.dry)
-        answer = Answer((yield call))
+        root, desired = settings_of(self.context(host))["platform_root"], self.run.desired.as_dict()
+        call = ExchangeState(root=root, desired=desired, apps=apps, options=options, host=host, dry=dry or self.run.dry)
+        answer = yield from ask(call)
         # The driver connects again.
         if answer.lost and host not in self.run.record.silent:
-            answer = Answer((yield call))
+            answer = yield from ask(call)
         return answer
 
-    def observe(self, dry: bool = False, **options: t.Any) -> Calls[dict[str, Answer]]:
+    def observe(self, dry: bool = False, **options: t.Unpack[StateOptions]) -> Calls[dict[str, StateAnswer]]:
         """Gives each host the record, and notes what it has. A host without an answer counts as unknown."""
         record, answers = self.run.record, {}
 
-        def ask(host: str) -> Calls[None]:
+        def tell_one(host: str) -> Calls[None]:
             answers[host] = yield from self.tell(host, dry, **options)
 
-        yield Together([ask(host) for host in self.hosts])
-        answered = [host for host in self.hosts if "observed" in answers[host].values]
-        record.observed = {host: Host.of(answers[host].values["observed"]) for host in answered}
+        yield Together([tell_one(host) for host in self.hosts])
+        observed = {host: answers[host].observed for host in self.hosts}
+        record.observed = {host: Host.of(seen) for host, seen in observed.items() if seen is not None}
         return answers
 
-    def load(self, stored: Values, dry: bool = False) -> Calls[None]:
-        """``stored`` is the lock hosts' record. A host has a newer one if the lock hosts have changed since."""
+    def load(self, stored: Json, dry: bool = False) -> Calls[None]:
+        """Loads the lock hosts' ``stored`` record, or a host's newer one if the lock hosts have changed since."""
         record = self.run.record
         record.desired, record.is_loaded = Desired.of(stored), True
         answers = yield from self.observe(dry, histories=True)
-        copies = [Desired.of(answer.values["desired"]) for answer in answers.values() if "desired" in answer.values]
+        copies = [Desired.of(answer.desired) for answer in answers.values() if answer.desired is not None]
         if copies:
             record.desired = max(copies, key=lambda each: each.generation)
             answers = yield from self.observe(dry, histories=True)
         record.written = record.desired.copy()
         for name, entry in self.run.catalog.items():
-            known = {host: answers[host].values["histories"].get(name) for host in record.observed}
+            known = {host: answers[host].histories.get(name, {}) for host in record.observed}
             histories = {host: known[host] for host in entry["hosts"] if known.get(host)}
             if histories and intent.is_recorded(entry):
                 intent.learn(record.desired, name, record.observed, histories)
@@ -99,10 +94,10 @@ class Reconciler:
     def draft(self) -> Desired:
         """Returns a copy of the record with the next generation."""
         found = self.run.desired.copy()
-        found.generation = intent.next_generation(found, self.run.record.rollout["started"])
+        found.generation = intent.next_generation(found, self.run.rollout["started"])
         return found
 
-    def write(self, draft: Desired, **notes: t.Any) -> Calls[bool]:
+    def write(self, draft: Desired, **notes: t.Unpack[LockNotes]) -> Calls[bool]:
         """Stores a draft through the lock's majority. If that fails, nothing more is begun. Returns whether it is."""
         record = self.run.record
         if dataclasses.replace(draft, generation=record.written.generation) == record.written:
@@ -113,10 +108,11 @@ class Reconciler:
         for name, app in draft.apps.items():
             if app != record.written.apps.get(name):
                 app.changed = draft.generation
-        call = calls.lock(self.run, "renewed", desired=draft.as_dict(), **notes)
-        answer = LockAnswer((yield call))
+        notes["desired"] = draft.as_dict()
+        call = calls.lock(self.run, "renewed", **notes)
+        answer = yield from ask(call)
         if answer.lost:
-            answer = LockAnswer((yield call))
+            answer = yield from ask(call)
         if answer.held or self.run.dry:
             record.desired, record.written = draft, draft.copy()
             return True
@@ -127,14 +123,14 @@ class Reconciler:
 
     # A rollout
 
-    def announce(self, attempts: t.Collection[str], **notes: t.Any) -> Calls[None]:
+    def announce(self, attempts: t.Collection[str], **notes: t.Unpack[LockNotes]) -> Calls[None]:
         """Records what the run is about to start. The applications among ``attempts`` may migrate their data."""
         draft = self.draft()
         intent.announce(draft, self.run)
         for name in draft.apps.keys() & attempts:
-            draft.apps[name].attempt = draft.apps[name].attempt or self.run.record.rollout["run"]
+            draft.apps[name].attempt = draft.apps[name].attempt or self.run.rollout["run"]
         if not self.run.back_to and not self.run.apart:
-            operations.resume(draft, names_in(self.variables.get("resume_apps")), self.run.catalog)
+            operations.resume(draft, names_in(self.settings.get("resume_apps")), self.run.catalog)
         if not (yield from self.write(draft, **notes)):
             self.run.record.announced = {}
 
@@ -157,12 +153,12 @@ class Reconciler:
 
     def open_site(self, only_own: bool = False, resumed: t.Iterable[str] = ()) -> Calls[None]:
         """Ends the holds of the operations whose data are whole, and any hold of the ``resumed``."""
-        draft, name = self.draft(), self.run.record.rollout["run"]
+        draft, name = self.draft(), self.run.rollout["run"]
         ending = [each for each in draft.operations if each.phase in (CLOSING, STARTING)]
         ending = [each for each in ending if each.run == name or not only_own]
         # Before the record forgets it: a killed run must not take the undo with it.
         if lines := [line for each in ending for line in each.report]:
-            yield Call("say", {"lines": lines, "plain": True})
+            yield Say(lines=lines, plain=True)
         for each in ending:
             each.phase, each.report = OPENING, []
         names = sorted(set(resumed) - set(draft.held))
@@ -178,7 +174,7 @@ class Reconciler:
             return
         answers = yield from self.observe()
         # Another run has taken over.
-        if any("desired" in answer.values for answer in answers.values()):
+        if any(answer.desired is not None for answer in answers.values()):
             return
         draft = self.draft()
         for name in draft.apps.keys() & record.checked:
@@ -200,15 +196,15 @@ class Reconciler:
         self.report(reconcile.with_inventory(record.desired, record.observed, placed))
 
     def report(self, actions: t.Sequence[reconcile.Action]) -> None:
-        """A stopped member of an application that the run is not about may have been stopped on purpose.
+        """Makes a problem or a warning of each action that is left.
 
-        One that has left the inventory is removed only by a deployment of all tiers, and only a deployment moves a
-        singleton. These are warnings.
+        These only warn: a stopped member that the run is not about, which may have been stopped on purpose, one that
+        only a deployment of all tiers removes, and a singleton that only a deployment moves.
         """
         record, left = self.run.record, []
         for action in actions:
             is_idle = action.kind == reconcile.START and not action.is_fenced
-            if action.kind in HOLDING and self.variables.get("__recovery_holds"):
+            if action.kind in HOLDING and self.settings.get("__recovery_holds"):
                 continue
             if self.is_limited and action.kind == reconcile.UNIFY and not action.host:
                 self.warnings.append(f"{action.name} has two releases until its other hosts are deployed too.")

@@ -1,7 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Whether this checkout has all that was deployed last (docs/guides/work-in-a-team.md). Private to this collection."""
+"""Checks that this checkout has all that was deployed last (docs/guides/work-in-a-team.md)."""
 
 from __future__ import annotations
 
@@ -17,10 +15,12 @@ import yaml
 
 from ....module_utils._base.files import text_of
 from ....module_utils._base.times import iso
+from ....module_utils._desired.model import known_fields
 from ..._base.git import git
 from ..._base.inventory import inventory_files
 from ..._base.places import LOCK_FILE
 from ..._base.written import LOADER
+from ..model import Json
 
 MOST_FILES = 200
 # The origin of all jobs of CI and AWX. Each has a new clone, and commits nothing that it writes there.
@@ -30,7 +30,7 @@ OVERWRITE = "To replace it with this checkout, run `corrente deploy --overwrite`
 
 @dataclasses.dataclass(frozen=True)
 class Checkout:
-    """``origin`` tells one working copy from another. ``files`` has Git's hash of each uncommitted one that counts."""
+    """Describes a working copy, told from others by ``origin``. ``files`` has Git's hash of the uncommitted ones."""
 
     origin: str = ""
     applications: list[str] = dataclasses.field(default_factory=list)
@@ -48,17 +48,13 @@ class Checkout:
     email: str = dataclasses.field(default="", compare=False)
     time: float = dataclasses.field(default=0, compare=False)
 
-    @classmethod
-    def of(cls, stored: t.Mapping[str, t.Any]) -> t.Self:
-        return cls(**{field.name: stored[field.name] for field in dataclasses.fields(cls) if field.name in stored})
-
 
 class Locked(t.NamedTuple):
-    """Of a lock file: the hash of each application's files, their directories, and the other images."""
+    """Holds a lock file's hash of each application's files, their directories, and the other images."""
 
     builds: dict[str, str]
     contexts: list[str]
-    others: dict[str, t.Any]
+    others: dict[str, object]
 
 
 def locked_in(text: str) -> Locked:
@@ -84,7 +80,7 @@ def origin_of(inventory: str) -> str:
 
 
 class Repository:
-    """The one that has the directory ``inventory``. ``top`` is empty if there is none, or if it ignores that."""
+    """Reads the repository that has ``inventory``. ``top`` is empty if there is none, or if it ignores that."""
 
     def __init__(self, inventory: str) -> None:
         self.inventory = os.path.realpath(inventory)
@@ -113,14 +109,14 @@ class Repository:
         return {name: content for name, content in before.items() if now.get(name, content) != content}
 
     def hashes(self, paths: t.Iterable[str]) -> dict[str, str]:
-        """Empty for a file that is missing."""
+        """Returns Git's hash of each file, or an empty one if the file is missing."""
         found = dict.fromkeys(paths, "")
         if present := [path for path in found if os.path.isfile(os.path.join(self.top, path))]:
             found.update(zip(present, self.git("hash-object", "--", *present).split(), strict=False))
         return found
 
     def uncommitted(self) -> list[str]:
-        """Those of the inventory, and the tracked ones that go into a build."""
+        """Returns the changed files of the inventory, and the tracked ones that go into a build."""
         inside = [path for path in self.locked.contexts if f"{path}/".startswith(f"{self.top}/")]
         options = ("--porcelain", "-z", "--no-renames", "--untracked-files=all")
         own, others = [], []
@@ -148,7 +144,7 @@ class Repository:
         return dataclasses.replace(found, files=files, email=email, outdated=self.outdated())
 
     def has_commit(self, deployed: Checkout, own: Checkout) -> bool:
-        """Also if it was amended, rebased or squashed."""
+        """Tells whether this checkout has the deployed commit, also if that was amended, rebased or squashed."""
         if deployed.commit == own.commit:
             return True
         tree = self.git("rev-parse", "--verify", "--end-of-options", f"{deployed.commit}^{{tree}}").strip()
@@ -161,7 +157,7 @@ class Repository:
         return tree in instead or set(lacking) <= set(instead)
 
     def lacking_files(self, deployed: Checkout) -> list[str]:
-        """A file is there if it has, or has had, the deployed content, or if the same person has committed it since."""
+        """Returns the files that never had the deployed content here, unless that person has committed them since."""
         found, here = [], self.hashes(deployed.files)
         since = [f"--since=@{int(deployed.time)}", "-1", "HEAD", "--ignore-missing", f"^{deployed.commit}"]
         by_them = [] if self.is_shallow else ["--fixed-strings", f"--author=<{deployed.email}>"]
@@ -173,14 +169,14 @@ class Repository:
         return found
 
     def has_image(self, image: str) -> bool:
-        """Or has had it."""
+        """Tells whether the inventory names the image, or has ever named it."""
         digest = image.rpartition("@")[2]
         if any(digest in text_of(path) for path in inventory_files([self.inventory])):
             return True
         return bool(self.top and self.git("log", "-1", f"-S{digest}", "--", self.inventory))
 
     def objection(self, deployed: Checkout, own: Checkout) -> str:
-        """Empty if ``own`` may replace what is deployed."""
+        """Returns why ``own`` must not replace what is deployed, or nothing."""
         is_other = deployed.origin != own.origin or own.origin == JOB
         if is_other and deployed.update not in ("", own.update) and not self.has_image(deployed.update):
             cause = f"An update deployed {deployed.update} at {iso(deployed.time)}, and this checkout lacks it."
@@ -211,13 +207,13 @@ def admit(
     applications: t.Iterable[str],
     person: str,
     overwrites: bool,
-    deployed: t.Mapping[str, t.Any],
+    deployed: Json,
     update: str = "",
 ) -> dict[str, t.Any]:
     """Returns the `refusal`, or else the `commit` for the history, and the `checkout` to record if it is a new one."""
     if not os.path.isdir(inventory):
         return {}
-    repository, before = Repository(inventory), Checkout.of(deployed)
+    repository, before = Repository(inventory), known_fields(Checkout, deployed)
     own = dataclasses.replace(repository.checkout(applications, person), update=update)
     if not overwrites and (objection := repository.objection(before, own)):
         return {"refusal": f"Nothing was changed. {objection} {OVERWRITE}"}

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Who takes the platform's lock, and whether an earlier holder on this controller is gone.
-
-Private to this collection.
-"""
+"""Finds out who takes the platform's lock, and whether an earlier holder on this controller is gone."""
 
 from __future__ import annotations
 
@@ -33,7 +28,7 @@ MACHINE_ID = pathlib.Path("/etc/machine-id")
 
 
 def machine() -> str:
-    """What tells whether a process number of another run can be looked up here: this machine, since its last start, and this container."""
+    """Returns a name for this boot of this machine or container, within which a process number is valid."""
     try:
         boot = (PROC / "sys/kernel/random/boot_id").read_text("ascii").strip()
         return f"{boot} {os.readlink(PROC / 'self/ns/pid')}"
@@ -42,7 +37,7 @@ def machine() -> str:
 
 
 def machine_without_proc() -> str:
-    """Two laptops may have the same name, so this one keeps a random one too. Empty if it cannot."""
+    """Returns the machine's name with a random one, since two laptops may have the same. Empty if that fails."""
     cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
     link = pathlib.Path(cache, "corrente", "machine")
     try:
@@ -56,7 +51,7 @@ def machine_without_proc() -> str:
 
 
 def computer() -> str:
-    """What stays the same when this machine reboots; empty where it has no such name, as in most containers."""
+    """Returns a name of this machine that outlasts a reboot. Empty where it has none, as in most containers."""
     try:
         name = MACHINE_ID.read_text("ascii").strip()
     except OSError:
@@ -66,7 +61,7 @@ def computer() -> str:
 
 
 def is_gone(holder: dict[str, t.Any]) -> bool:
-    """Whether a holder's process ran on this machine and does no more. A number that was given to another process is recognised."""
+    """Tells whether a holder's process ran on this machine and has ended, also if its number is used again."""
     if not machine():
         return False
     if holder["machine"] == machine():
@@ -80,13 +75,13 @@ def person() -> dict[str, str]:
 
 
 def name(variables: t.Mapping[str, t.Any]) -> str:
-    """Logins such as `deploy` and `runner` are shared, so the name in AWX, GitHub or Git comes first."""
+    """Returns the person's name, from AWX, GitHub or Git if possible. Logins such as `deploy` are shared."""
     given = variables.get("awx_user_name") or os.environ.get("GITHUB_TRIGGERING_ACTOR")
     return str(given or git(".", "config", "user.name").strip() or person()["user"])
 
 
 def version() -> str:
-    """The collection's version. A checkout has it in galaxy.yml, and an installed collection in MANIFEST.json."""
+    """Returns the collection's version, from galaxy.yml in a checkout or MANIFEST.json in an installation."""
     for file in (COLLECTION / "galaxy.yml", COLLECTION / "MANIFEST.json"):
         text = file.read_text("utf-8") if file.exists() else ""
         if found := re.search(r'(?:^version|"version"): "?([^"\s]+)', text, re.MULTILINE):
@@ -95,7 +90,7 @@ def version() -> str:
 
 
 def described(pid: int, variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """The option `holder` of the module rollout_lock."""
+    """Returns the option `holder` of the module rollout_lock."""
     pid = int(os.environ.get(HELD_BY) or pid)
     process = {"machine": machine(), "computer": computer(), "pid": pid, "pid_started": started(pid)}
     return {**person(), "person": name(variables), "version": version(), **process}
@@ -110,7 +105,7 @@ def notes_directory() -> str:
 
 
 def note_of(run: str) -> pathlib.Path:
-    """The file that exists from the moment at which a run has the lock until it gives the lock up itself.
+    """Returns the file that exists from when a run has the lock until it gives the lock up itself.
 
     The heartbeat is in another process than the release. The lock hosts refuse it alike after a release and a takeover.
     """
@@ -121,7 +116,7 @@ def ask_for_lock(
     ask: t.Callable[[dict[str, t.Any]], t.Mapping[str, t.Any]],
     given: dict[str, t.Any],
 ) -> dict[str, t.Any]:
-    """``ask`` runs the module. A holder that has died on this controller is replaced."""
+    """Runs the module by ``ask``, and replaces a holder that has died on this controller."""
     answer = ask(given)
     if answer.get("refused") and given.get("state", "taken") == "taken" and is_gone(answer["held_by"]):
         answer = ask({**given, "dead": answer["held_by"]["run"]})

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The platform's lock on several hosts. A run holds it while a majority of them name that run, so two never do.
-
-Both drivers use it. It reaches no host itself. Private to this collection.
-"""
+"""Keeps the platform's lock on several hosts. A run holds it while a majority name that run, so two never do."""
 
 from __future__ import annotations
 
@@ -32,7 +29,7 @@ LOST = (
 
 @dataclasses.dataclass(frozen=True)
 class Lock:
-    """``roots`` has platform_root by lock host. ``ask`` runs the module rollout_lock on one of them.
+    """Locks the hosts in ``roots``, which has their platform_root. ``ask`` runs the module rollout_lock on one.
 
     The hosts that are ``off`` count, and are not asked. With one lock host, the answers are that host's own.
     """
@@ -50,7 +47,7 @@ class Lock:
         return majority(len(self.roots))
 
     def call(self, given: t.Mapping[str, t.Any]) -> Answer:
-        """``given`` are the module's options."""
+        """Takes, renews or releases the lock. ``given`` are the module's options."""
         state = given.get("state", "taken")
         if state in ("released", "left"):
             holder.note_of(given.get("run", "")).unlink(missing_ok=True)
@@ -94,11 +91,11 @@ class Lock:
         return refusals[0] if refusals else self.too_few(others, "Nothing was changed.")
 
     def is_outvoted(self, refusal: Answer) -> bool:
-        """Whether that holder needs a majority of the same hosts. One of an older release has only this host."""
+        """Tells whether that holder needs a majority of the same hosts. One of an older release has only this host."""
         return bool(refusal["held_by"].get("lock_hosts") == sorted(self.roots))
 
     def renew(self, given: t.Mapping[str, t.Any], everywhere: bool = False) -> Answer:
-        """A host that has gone off costs a timeout, so only as many are asked as have to be."""
+        """Renews the lock on as few hosts as it needs, since one that has gone off costs a timeout."""
         confirmed, others = [], {}
         for host in self.asked:
             answer = self.on(host, given)
@@ -116,7 +113,7 @@ class Lock:
         return self.too_few(others, "This run stops, because another one could take over.")
 
     def release(self, given: t.Mapping[str, t.Any]) -> Answer:
-        """What stays on a minority of the hosts keeps nobody out."""
+        """Releases the lock. What stays on a minority of the hosts keeps nobody out."""
         answers = [self.on(host, given) for host in self.asked]
         done = [answer for answer in answers if not answer.get("failed")]
         if len(done) < self.needed:
@@ -163,7 +160,7 @@ def is_granted(answer: Answer) -> bool:
 
 
 def granted(answers: t.Sequence[Answer], keeper: str) -> Answer:
-    """One answer of all. A host that was off has missed the deployments since then."""
+    """Merges the answers of all hosts. One that was off has missed the deployments since then."""
     newest = max(answers, key=lambda answer: answer.get("deployed_at", 0))
     took_over = next((answer for answer in answers if answer.get("taken_over")), answers[0])
     found = {**answers[0], "keeper": keeper, "deployed": newest.get("deployed", {})}

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides whether a run goes on without a host that does not answer. Pure.
-
-Private to this collection.
-"""
+"""Decides whether a run goes on without a host that does not answer. Pure."""
 
 from __future__ import annotations
 
@@ -28,14 +25,14 @@ def is_off(answer: t.Mapping[str, t.Any]) -> bool:
 
 
 def settings_in(answer: t.Mapping[str, t.Any]) -> t.Mapping[str, t.Any]:
-    """A login may print other lines."""
+    """Decodes the healer's settings from the last line. A login may print other lines."""
     with contextlib.suppress(ValueError, TypeError):
         return dict(json.loads(answer.get("stdout", "").strip().rpartition("\n")[2]))
     return {}
 
 
 def spared(answers: t.Mapping[str, t.Mapping[str, t.Any]], addresses: t.Mapping[str, str]) -> list[str]:
-    """``answers`` are those to COMMAND. Empty unless one host is off, which the others know by that address."""
+    """Returns the host that is off, if it is the only one and the ``answers`` to COMMAND know it by that address."""
     off = [host for host, answer in answers.items() if is_off(answer)]
     if len(off) != 1:
         return []

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the record of what should run has against a planned rollout. Pure.
-
-Private to this collection.
-"""
+"""Finds what the record of what should run has against a planned rollout. Pure."""
 
 from __future__ import annotations
 
@@ -23,17 +18,17 @@ HELD = (
 
 
 def against_rollback(run: Run) -> list[str]:
-    """A rollback cannot end a hold, and what it starts might meet the wrong data."""
+    """Returns why a rollback is refused. It cannot end a hold, and what it starts might meet the wrong data."""
     held = set(run.held(()))
     for each in run.desired.operations:
         if reconcile.is_unfinished(each, run.record.observed):
             held.update(each.apps)
     found = [f"{name} is held until the restore of its data has ended." for name in run.plan["tiers"] if name in held]
-    return found or list(filter(None, [run.record.rollout["refusal"]]))
+    return found or list(filter(None, [run.rollout["refusal"]]))
 
 
 def unobserved(run: Run) -> list[str]:
-    """A deployment has to know a member's holds, and any run has to know its releases to make the first record."""
+    """Names the unchecked hosts. A deployment needs a member's holds, and the first record needs its releases."""
     found = []
     for name, planned in run.plan["tiers"].items():
         is_needed = not run.back_to or name not in run.record.written.apps
@@ -45,7 +40,7 @@ def unobserved(run: Run) -> list[str]:
 
 def against(run: Run, origin: str, resumed: t.Collection[str], overwrites: bool) -> list[str]:
     """Returns why the plan must be refused. ``origin`` is this checkout's."""
-    if "refusal" in run.record.rollout:
+    if "refusal" in run.rollout:
         return unobserved(run) or against_rollback(run)
     changing = [name for name, planned in run.plan["tiers"].items() if planned["new"] or planned["roll"]]
     found = unobserved(run) + [f"{name} {HELD}" for name in run.held(resumed) if name in changing]

@@ -1,14 +1,13 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which releases of a rollout are tested on a copy first, and what the plan says about the results. Pure."""
+"""Chooses the releases that are tested on a copy first, and words the results for the plan. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ....module_utils._release.model import CHANGED, DRIFTED
-from ..model import Values
+from ..._catalog.catalog import Catalog
+from ..model import Json, Tiers
 from .members import Reported
 
 
@@ -23,8 +22,8 @@ class Tested(t.TypedDict):
     refusal: str
 
 
-def due(catalog: t.Mapping[str, Values], reported: Reported) -> list[Due]:
-    """A first release has no data yet, and a restart changes none."""
+def due(catalog: Tiers | Catalog, reported: Reported) -> list[Due]:
+    """Returns the releases to test. A first release has no data yet, and a restart changes none."""
     found = []
     for name, hosts in reported.items():
         changing = []
@@ -37,22 +36,22 @@ def due(catalog: t.Mapping[str, Values], reported: Reported) -> list[Due]:
     return found
 
 
-def tested(app: str, answer: Values, dry: bool) -> Tested:
-    """``answer`` is that of the module app_copy. A dry run refuses nothing, since the rollout tests again."""
+def tested(app: str, answer: Json, dry: bool) -> Tested:
+    """Words the ``answer`` of the module app_copy. A dry run refuses nothing, since the rollout tests again."""
     advice = "To deploy it without a test, use `corrente deploy --skip-test` or -e test_release_skip=true."
     if answer.get("failed"):
         cause = f"the release could not be tested: {answer['msg']}"
         return Tested(note=cause if dry else "", refusal="" if dry else f"{app}: {cause} {advice}")
     if "summary" not in answer:
         return Tested(note="not tested yet. The rollout tests it on a copy of the data first.", refusal="")
-    causes = "; ".join(answer["findings"].values())
+    causes = "; ".join(t.cast(dict[str, str], answer["findings"]).values())
     note = f"test {'failed' if causes else 'passed'}: {answer['summary']}"
     return Tested(note=note, refusal=f"{app}: its test has failed: {causes}. {advice}" if causes and not dry else "")
 
 
-def to_recall(catalog: t.Mapping[str, Values], reported: Reported) -> list[Values]:
-    """In a rollback: the applications that leave a tested release, or `images` that may have been tested."""
-    found: list[Values] = []
+def to_recall(catalog: Tiers | Catalog, reported: Reported) -> list[Json]:
+    """Returns the applications that a rollback takes from a tested release, or from `images` that may be tested."""
+    found: list[Json] = []
     for name, hosts in reported.items():
         leaving = [told for told in hosts.values() if told and told.get("release") != told.get("current")]
         images: set[str] = set()
@@ -64,10 +63,10 @@ def to_recall(catalog: t.Mapping[str, Values], reported: Reported) -> list[Value
     return found
 
 
-def recalled(answer: Values) -> Tested:
-    """Nothing keeps an operator from a rollback."""
+def recalled(answer: Json) -> Tested:
+    """Words what an earlier test has found. Nothing keeps an operator from a rollback."""
     if answer.get("unsafe"):
         advice = "`corrente rollback --with-data` brings back the data too."
-        return Tested(note=f"Warning: its test found that {answer['summary'].rstrip('.')}. {advice}", refusal="")
+        return Tested(note=f"Warning: its test found that {str(answer['summary']).rstrip('.')}. {advice}", refusal="")
     note = "no test has shown whether the old release works on today's data"
     return Tested(note=f"its test found that {answer['summary']}" if "summary" in answer else note, refusal="")

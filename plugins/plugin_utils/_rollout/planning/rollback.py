@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where a rollback leads: the release set of each tier, and what that asks of each member. Pure.
-
-Private to this collection.
-"""
+"""Finds where a rollback leads: the release set of each tier, and what that asks of each member. Pure."""
 
 from __future__ import annotations
 
@@ -13,8 +8,9 @@ import typing as t
 
 from ....module_utils._desired.model import App, Desired, ReleaseSet
 from ....module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD, image_name, same_containers
+from ..._catalog.catalog import Catalog
 from ..desired.adoption import adopted, kept_by
-from ..model import Values
+from ..model import Json, Rollout, Staged, Tiers
 from .members import BEHIND, OUTSIDE, Reported
 
 Histories = t.Mapping[str, App]
@@ -22,14 +18,14 @@ Histories = t.Mapping[str, App]
 
 @dataclasses.dataclass
 class Target:
-    """``sets`` has the set of each tier that returns. ``name`` is the newest of them, or empty without any."""
+    """Holds the set of each tier that returns. ``name`` is the newest of them, or empty without any."""
 
     name: str = ""
     sets: dict[str, ReleaseSet] = dataclasses.field(default_factory=dict)
 
 
-def answering(members: t.Mapping[str, Values | None]) -> dict[str, Values]:
-    return {host: told for host, told in members.items() if told and told.get("state") != OUTSIDE}
+def answering(members: t.Mapping[str, Json | None]) -> dict[str, Staged]:
+    return {host: t.cast(Staged, told) for host, told in members.items() if told and told.get("state") != OUTSIDE}
 
 
 def histories(reported: Reported, desired: Desired) -> dict[str, App]:
@@ -40,8 +36,8 @@ def histories(reported: Reported, desired: Desired) -> dict[str, App]:
     return found
 
 
-def is_unfinished(app: App, members: t.Mapping[str, Values]) -> bool:
-    """Whether a rollout that has not ended has left a member on another release. Mid-switch, it has no current one."""
+def is_unfinished(app: App, members: t.Mapping[str, Staged]) -> bool:
+    """Tells whether an unfinished rollout has left a member on another release, or mid-switch without any."""
     good = app.current.releases if app.current else {}
     for host, told in members.items():
         announced = [each.releases[host] for each in app.coming if host in each.releases]
@@ -53,7 +49,7 @@ def is_unfinished(app: App, members: t.Mapping[str, Values]) -> bool:
 
 
 def sets_as_of(apps: Histories, name: str) -> dict[str, ReleaseSet]:
-    """A run of one tier makes a set for that tier only. The others ran what they had before."""
+    """Returns the sets that ran as of ``name``. A run of one tier makes a set for that tier only."""
     return {tier: one for tier, app in apps.items() if (one := app.as_of(name))}
 
 
@@ -79,11 +75,12 @@ def good_as_of(app: App, name: str) -> ReleaseSet | None:
 
 
 def differs(one: ReleaseSet, other: ReleaseSet | None) -> bool:
-    shared = one.releases.keys() & other.releases.keys() if other else set()
-    return not shared or any(one.releases[host] != t.cast(ReleaseSet, other).releases[host] for host in shared)
+    theirs = other.releases if other else {}
+    shared = one.releases.keys() & theirs.keys()
+    return not shared or any(one.releases[host] != theirs[host] for host in shared)
 
 
-def stored_on(one: ReleaseSet, members: t.Mapping[str, Values]) -> dict[str, str]:
+def stored_on(one: ReleaseSet, members: t.Mapping[str, Staged]) -> dict[str, str]:
     """Returns by host the releases of a set that are still there."""
     found = {}
     for host, release in one.releases.items():
@@ -104,7 +101,7 @@ def kept_sets(apps: Histories, reported: Reported) -> dict[str, set[str]]:
 
 
 def named(apps: Histories, reported: Reported, to: str) -> Target:
-    """``to`` is a set, the end of its name, or a tag, which stands for the newest set that has it."""
+    """Returns the target ``to``: a set, the end of its name, or a tag, which stands for the newest set with it."""
     sets = kept_sets(apps, reported)
     names = [name for name in sets if to in (name, name.rpartition("-")[2])]
     names += [name for name in sets if to in sets[name]]
@@ -116,7 +113,7 @@ def named(apps: Histories, reported: Reported, to: str) -> Target:
 
 
 def has_unproven(apps: Histories, reported: Reported) -> bool:
-    """Whether a member that has a last known good release runs one that never passed a final gate."""
+    """Tells whether a member that has a last known good release runs one that never passed a final gate."""
     for tier, app in apps.items():
         for host, told in answering(reported[tier]).items():
             good = [each.releases[host] for each in app.sets if host in each.releases and not each.withdrawn]
@@ -126,15 +123,15 @@ def has_unproven(apps: Histories, reported: Reported) -> bool:
 
 
 def target(reported: Reported, desired: Desired, failed_only: bool = False, to: str = "") -> Target:
-    """With ``failed_only`` there is none where a rollout has changed nothing, or has rolled itself back."""
+    """Returns where a rollback leads. With ``failed_only`` nowhere, unless a rollout has left an unchecked release."""
     apps = histories(reported, desired)
     if failed_only and not has_unproven(apps, reported):
         return Target()
     return named(apps, reported, to) if to else previous(apps, reported)
 
 
-def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> dict[str, t.Any]:
-    """See the filter rollback_set. It has only what the members report."""
+def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> dict[str, object]:
+    """Returns the result of the filter rollback_set, which has only what the members report."""
     reported = {tier: reported.get(tier) or {} for tier in (reported if tiers is None else tiers)}
     chosen, wanted = target(reported, Desired()), {}
     for tier, one in chosen.sets.items():
@@ -144,15 +141,16 @@ def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> di
     return {"set": chosen.name, "tiers": wanted} if chosen.name else {}
 
 
-def without_disk_finding(gate: Values) -> Values:
-    """A gate asks for room for new images. A rollback has its images, and may be what stops the disk from filling."""
-    return {**gate, "reasons": [each for each in gate.get("reasons") or () if each["code"] != "CONTAINER_DISK"]}
+def without_disk_finding(gate: Json) -> Json:
+    """Drops the gate's demand for room. A rollback has its images, and may be what stops the disk from filling."""
+    reasons = t.cast(list[Json], gate.get("reasons") or [])
+    return {**gate, "reasons": [each for each in reasons if each["code"] != "CONTAINER_DISK"]}
 
 
-def image_changes(told: Values, release: str) -> list[str]:
-    """Which images a member gets back. The operator has to put their tags into the inventory."""
+def image_changes(told: Staged, release: str) -> list[str]:
+    """Returns which images a member gets back. The operator has to put their tags into the inventory."""
     images = told.get("release_images") or {}
-    now, then = images.get(told.get("current"), ()), images.get(release, ())
+    now, then = images.get(told.get("current", ""), ()), images.get(release, ())
     tags = {image.partition("@")[0] for image in now}
     gone = ", ".join(image_name(image) for image in now if image not in then)
     # A tag that has moved names the newer image, so only the digest brings this one back.
@@ -160,16 +158,16 @@ def image_changes(told: Values, release: str) -> list[str]:
     return [f"image {f'{gone} -> ' if gone else ''}{come}"] if come else []
 
 
-def wanted_release(entry: Values, told: Values, release: str, name: str) -> dict[str, t.Any]:
+def wanted_release(downgrade: str, told: Staged, release: str, name: str) -> Staged:
     """Returns a member's report as if ``release`` of the set ``name`` had been staged. Without one it stays."""
     is_there = release == told.get("current") and told["state"] != NEW and not told.get("behind")
     if not release or is_there:
         return {**told, "state": CURRENT, "release": told.get("current", "")}
     # Only a gate that knows which older servers can open the data is asked about the version.
-    known_good = kept_by(told) if entry["update"]["downgrade"] == "compatible" else ()
+    known_good = kept_by(told) if downgrade == "compatible" else ()
     version = next((each.get("version", "") for each in known_good if each["release"] == release), "")
     reasons = [f"back to release set {name}", *image_changes(told, release)]
-    found = {**told, "release": release, "version": version, "reasons": reasons}
+    found: Staged = {**told, "release": release, "version": version, "reasons": reasons}
     if told["state"] == CURRENT and release != told["current"] and same_containers(release, told["current"]):
         return {**found, "state": RELOAD, "reasons": [*reasons, "reload, no restart"]}
     found["slot_to_drain"] = told.get("slots_to_drain", {}).get(release, "")
@@ -194,7 +192,7 @@ def refusal(reported: Reported, desired: Desired, chosen: Target, failed_only: b
     return ""
 
 
-def choose(reported: Reported, desired: Desired, failed_only: bool = False, to: str = "") -> tuple[Target, Values]:
+def choose(reported: Reported, desired: Desired, failed_only: bool = False, to: str = "") -> tuple[Target, Rollout]:
     """Returns the target, and the keys that the variable `rollout` gets. The plan is refused with its `refusal`."""
     chosen = target(reported, desired, failed_only, to)
     if cause := refusal(reported, desired, chosen, failed_only, to):
@@ -204,17 +202,17 @@ def choose(reported: Reported, desired: Desired, failed_only: bool = False, to: 
 
 
 def member_facts(
-    catalog: t.Mapping[str, Values],
+    catalog: Tiers | Catalog,
     reported: Reported,
     desired: Desired,
     chosen: Target,
     host: str,
-) -> dict[str, t.Any]:
+) -> dict[str, object]:
     """Returns the facts that make a rollout of ``host`` a rollback.
 
     An application's member that lacks the release is stopped. A service's keeps its own, and is in `rollout_younger`.
     """
-    found: dict[str, t.Any] = {}
+    found: dict[str, object] = {}
     younger, problems = [], []
     for tier, members in reported.items():
         entry, told, one = catalog[tier], answering(members).get(host), chosen.sets.get(tier)
@@ -223,7 +221,7 @@ def member_facts(
         release = stored_on(one, {host: told}).get(host, "") if one else ""
         # A stopped member of a service stays stopped.
         stays = tier not in desired.apps and release == told.get("current")
-        fact = wanted_release(entry, told, "" if stays else release, chosen.name)
+        fact = wanted_release(entry["update"]["downgrade"], told, "" if stays else release, chosen.name)
         is_waiting = host in desired.stale.get(entry["part_of"], ())
         if tier in desired.apps and ((one and not release) or is_waiting or (told.get("behind") and not one)):
             fact = {**told, "state": OUTSIDE, "reasons": [BEHIND]}

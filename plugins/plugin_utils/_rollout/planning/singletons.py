@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses the host on which a singleton runs, and moves it there. Private to this collection.
+"""Chooses the host on which a singleton runs, and moves it there.
 
 The record first names no host. It names the new one only when the command has stopped on all others.
 """
@@ -11,13 +11,13 @@ import typing as t
 from ....module_utils._desired.model import STANDBY, App, Host
 from ....module_utils._desired.singletons import TAKEOVER_SECONDS
 from ....module_utils._gate.contract import AFTER
+from ..calls.kinds import Clock, Say
 from ..calls.requests import Calls
 from ..desired import intent
 from ..desired.reconciler import Reconciler
 from ..model import Plan
 from ..run.state import LOST, RECORD, Run
 from ..steps import steps
-from ..steps.calls import Call
 from ..turns import release, turns
 from ..turns.parallel import Turns
 from ..turns.restarts import member_of
@@ -76,7 +76,7 @@ def stop_elsewhere(reconciler: Reconciler, name: str, former: t.Iterable[str]) -
         has_left = host not in reconciler.hosts and not reconciler.is_limited
         if has_left and host in run.facts and host not in run.off:
             answer = yield from reconciler.tell(host)
-            seen = Host.of(answer.values["observed"]) if "observed" in answer.values else None
+            seen = None if answer.observed is None else Host.of(answer.observed)
         if seen is None and (has_left or host in run.off):
             silent.append(host)
         elif seen is None or (name in seen.members and seen.members[name].role != STANDBY):
@@ -108,8 +108,8 @@ def move(reconciler: Reconciler, tiers: t.Iterable[str]) -> Calls[t.Sequence[Tur
         return []
     if silent:
         line = f"Waiting {TAKEOVER_SECONDS} s. If {', '.join(sorted(silent))} is only cut off, it stops its singletons."
-        yield Call("say", {"lines": [line]})
-        yield Call("clock", {"wait": TAKEOVER_SECONDS})
+        yield Say(lines=[line])
+        yield Clock(wait=TAKEOVER_SECONDS)
     draft = reconciler.draft()
     for name, host in moved.items():
         draft.apps[name].active = host

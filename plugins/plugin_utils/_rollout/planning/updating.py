@@ -1,15 +1,23 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a rollout may do for playbooks/update.yml, which nobody watches. Pure."""
+"""Decides what a rollout may do for playbooks/update.yml, which nobody watches. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ....module_utils._release.model import RELOAD
-from ..model import Entry, Plan, Values
+from ..model import Entry, Plan
 from ..run.state import EXPANSION, UNCLEAR, Run
+
+
+class Update(t.TypedDict):
+    """Holds the fields of _updates.change.Update that a rollout reads."""
+
+    name: str
+    apps: list[str]
+    followers: list[str]
+    image: str
+    replaces: list[str]
 
 
 def outages_of(plan: Plan, accepted: t.Container[str]) -> list[str]:
@@ -21,7 +29,7 @@ def digest_of(image: str) -> str:
 
 
 def restarts(run: Run, plan: Plan) -> t.Iterator[tuple[str, set[str], set[str]]]:
-    """For each member that restarts: its tier, the digests that it runs, and those that it gets."""
+    """Yields each member that restarts: its tier, the digests that it runs, and those that it gets."""
     for tier, planned in plan["tiers"].items():
         for host in planned["roll"]:
             if planned["members"][host]["state"] != RELOAD:
@@ -31,15 +39,15 @@ def restarts(run: Run, plan: Plan) -> t.Iterator[tuple[str, set[str], set[str]]]
                 yield tier, set(map(digest_of, old)), set(map(digest_of, new))
 
 
-def is_named(entry: Entry, update: Values) -> bool:
-    """An image of the platform is for the tiers whose descriptor has it. That includes the proxies of applications."""
+def is_named(entry: Entry, update: Update) -> bool:
+    """Tells whether the update is for a tier. An image of the platform is for all that have it, also as a proxy."""
     if update["apps"]:
         return entry["name"] in update["apps"]
     return entry["name"] in update["followers"] or update["name"] in "|".join(entry["images"]).split("|")
 
 
-def other_changes(run: Run, plan: Plan, update: Values) -> list[str]:
-    """The tiers that would start, restart without the update's image, or get another image too."""
+def other_changes(run: Run, plan: Plan, update: Update) -> list[str]:
+    """Returns the tiers that would start, restart without the update's image, or get another image too."""
     found, digest = [tier for tier, planned in plan["tiers"].items() if planned["new"]], digest_of(update["image"])
     for tier, old, new in restarts(run, plan):
         if not (is_named(run.catalog[tier], update) or digest in new - old) or (old and new - old - {digest}):
@@ -47,8 +55,8 @@ def other_changes(run: Run, plan: Plan, update: Values) -> list[str]:
     return list(dict.fromkeys(found))
 
 
-def overtaken(run: Run, plan: Plan, update: Values) -> list[str]:
-    """The tiers that another rollout has given an image since the update was chosen. That one may be newer."""
+def overtaken(run: Run, plan: Plan, update: Update) -> list[str]:
+    """Returns the tiers that another rollout has given an image, maybe a newer one, since the update was chosen."""
     found, known = [], {*update["replaces"], digest_of(update["image"])}
     for tier, old, _new in restarts(run, plan) if update["replaces"] else ():
         is_compared = tier in update["apps"] or run.catalog[tier]["kind"] != "application"
@@ -61,8 +69,8 @@ def outage_text(tiers: t.Iterable[str]) -> str:
     return f"it would interrupt {', '.join(tiers)}, which platform_update_outages does not accept"
 
 
-def refusals(run: Run, plan: Plan, update: Values, accepted: t.Container[str]) -> list[str]:
-    """``update`` has the fields of _updates.change.Update."""
+def refusals(run: Run, plan: Plan, update: Update, accepted: t.Container[str]) -> list[str]:
+    """Returns why the update must not be deployed now."""
     if others := other_changes(run, plan, update):
         return [f"The project has changes of {', '.join(others)} that are not deployed. Deploy them before an update."]
     if tiers := overtaken(run, plan, update):
@@ -71,6 +79,6 @@ def refusals(run: Run, plan: Plan, update: Values, accepted: t.Container[str]) -
 
 
 def has_failed(run: Run) -> bool:
-    """Whether the run speaks against the image. A lost host or a refused plan does not."""
+    """Tells whether the run speaks against the image. A lost host or a refused plan does not."""
     migrations = [outcome for (subject, _host), outcome in run.outcomes.items() if subject.endswith(EXPANSION)]
     return run.rolls_back() or UNCLEAR in migrations

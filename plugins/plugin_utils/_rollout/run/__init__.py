@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has happened in the running rollout, and what it has come to."""
+"""Tracks what has happened in the running rollout, and what it has come to."""

@@ -1,20 +1,20 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run leaves behind: its line in the history, and the images that are still needed. Pure."""
+"""Finds what a run leaves behind: its line in the history, and the images that are still needed. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ....module_utils._host.unused_images import name_of
-from ..model import Values
-from ..steps.calls import Call, Context
+from ..._catalog.catalog import Groups
+from ..calls.kinds import Cleanup, LockNotes
+from ..model import Json
+from ..steps.context import Context, settings_of
 from .state import BACK, DONE, FAILED, LOST, Run, tier_of
 
 
 def images_of(run: Run, tiers: t.Container[str]) -> dict[str, list[str]]:
-    """By tier, the images that it is to run."""
+    """Returns by tier, the images that it is to run."""
     found = {}
     for tier, planned in run.plan["tiers"].items():
         for host in [*planned["new"], *planned["roll"], *run.answering(tier)][:1] if tier in tiers else ():
@@ -24,12 +24,12 @@ def images_of(run: Run, tiers: t.Container[str]) -> dict[str, list[str]]:
 
 
 def changed_images(run: Run) -> dict[str, list[str]]:
-    """Of the tiers whose turn has come."""
+    """Returns the images of the tiers whose turn has come."""
     return images_of(run, {tier_of(subject) for subject, _host in run.outcomes})
 
 
-def intention(run: Run) -> dict[str, t.Any]:
-    """What the history says of the run if it is killed. Empty if it is to change no member."""
+def intention(run: Run) -> Json:
+    """Returns what the history says of the run if it is killed. Empty if it is to change no member."""
     changing = [tier for tier, planned in run.plan["tiers"].items() if planned["new"] or planned["roll"]]
     return {"commit": run.record.admitted.get("commit", ""), "tiers": images_of(run, changing)} if changing else {}
 
@@ -39,7 +39,7 @@ def has_entry_page(flag: t.Callable[[str], bool]) -> bool:
 
 
 def releases(run: Run) -> dict[str, dict[str, str]]:
-    """For the entry page's charts: each application's image, and what has become of it."""
+    """Returns each application's image, and what has become of it, for the entry page's charts."""
     found = {}
     for tier, images in changed_images(run).items():
         planned = run.plan["tiers"][tier]
@@ -51,15 +51,15 @@ def releases(run: Run) -> dict[str, dict[str, str]]:
 
 
 def has_left_nothing(run: Run) -> bool:
-    """Whether it has failed, and all members run what they ran before."""
+    """Tells whether it has failed, and all members run what they ran before."""
     has_started = any(run.plan["tiers"][tier]["new"] for tier in changed_images(run))
     is_undone = BACK in run.ends() or DONE not in run.ends()
     return not run.succeeded() and is_undone and not has_started and not run.ends() & {FAILED, LOST}
 
 
-def for_lock_host(run: Run) -> dict[str, t.Any]:
-    """More options of the module rollout_lock, when the run releases the lock."""
-    admitted, found = run.record.admitted, {}
+def for_lock_host(run: Run) -> LockNotes:
+    """Returns more options of the module rollout_lock, when the run releases the lock."""
+    admitted, found = run.record.admitted, LockNotes()
     if "replaces" in admitted and has_left_nothing(run):
         found["checkout"] = admitted["replaces"]
     if tiers := changed_images(run):
@@ -69,7 +69,7 @@ def for_lock_host(run: Run) -> dict[str, t.Any]:
 
 
 def kept_images(run: Run) -> dict[str, list[str] | None]:
-    """By tier. None unless this run has heard from all its members."""
+    """Returns by tier the images that are still needed. None unless this run has heard from all its members."""
     found: dict[str, list[str] | None] = {}
     for tier, entry in run.catalog.items():
         staged = {host: run.staged(tier, host).get("release_images") for host in entry["hosts"]}
@@ -79,8 +79,8 @@ def kept_images(run: Run) -> dict[str, list[str] | None]:
     return found
 
 
-def hosts_to_clean(run: Run, groups: Values) -> list[str]:
-    """A rollback is in a hurry, and a failed run may have lost the lock. Release tests use the backup host."""
+def hosts_to_clean(run: Run, groups: Groups) -> list[str]:
+    """Returns the hosts to clean, and the backup host for its release tests. A failed run may have lost the lock."""
     if run.dry or run.back_to or run.apart or not run.succeeded():
         return []
     hosts = [host for tier, images in kept_images(run).items() if images for host in run.catalog[tier]["hosts"]]
@@ -89,14 +89,14 @@ def hosts_to_clean(run: Run, groups: Values) -> list[str]:
     return [host for host in dict.fromkeys(hosts) if host not in away]
 
 
-def cleaning(context: Context, host: str) -> Call:
-    """An old backup may need the version of the store that has made it."""
-    run, variables, spared = context.run, context.variables, set()
+def cleaning(context: Context, host: str) -> Cleanup:
+    """Returns the call that removes unused images. An old backup may need the version of its store, so those stay."""
+    run, settings, spared = context.run, settings_of(context), set()
     tiers = kept_images(run)
     for tier, entry in run.catalog.items():
         if entry["backup"]["driver"]:
             spared.update([tier, *map(name_of, tiers[tier] or ())])
-    wanted = [str(image) for image in variables.get("platform_images", {}).values() if image]
-    has_registry = host in variables.get("groups", {}).get("registry", ()) and variables.get("registry_clean", True)
-    arguments = {"tiers": tiers, "wanted": wanted, "spared": sorted(spared), "registry": has_registry}
-    return Call("cleanup", {**arguments, "root": variables["platform_root"]}, host=host)
+    wanted = [str(image) for image in settings.get("platform_images", {}).values() if image]
+    has_registry = host in settings.get("groups", {}).get("registry", ()) and settings.get("registry_clean", True)
+    root = settings["platform_root"]
+    return Cleanup(root=root, tiers=tiers, wanted=wanted, spared=sorted(spared), registry=has_registry, host=host)

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run has come to so far, from its record and the facts of its hosts.
-
-Private to this collection.
-"""
+"""Tells what a run has come to so far, from its record and the facts of its hosts."""
 
 from __future__ import annotations
 
@@ -15,13 +10,18 @@ from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import Desired
 from ..._catalog.catalog import Catalog, Groups, managed_hosts, rolled
 from ..._catalog.probes import is_new
-from ..model import Entry, Plan, Staged, Values
+from ..calls.answers import ProbeAnswer
+from ..model import Entry, Json, Outcome, Plan, Rollout, Staged, Tiers, Values
 from ..planning.members import OUTSIDE, SILENT
 from .record import Record
 
-# How a turn ended. BACK: on an older release again. FAILED: and not back either. LOST: a host cannot be reached. UNCLEAR: a gate cannot tell, or the
-# member could not go yet. The last two say nothing against the release, so they stop the rollout and roll nothing back.
-DONE, BACK, FAILED, LOST, UNCLEAR = "done", "back", "failed", "lost", "unclear"
+DONE: t.Final = "done"
+# The member is on an older release again, or has failed and is not back either.
+BACK: t.Final = "back"
+FAILED: t.Final = "failed"
+# A host cannot be reached. A gate cannot tell, or the member could not go yet. These two roll nothing back.
+LOST: t.Final = "lost"
+UNCLEAR: t.Final = "unclear"
 # Outcomes are kept by subject: a tier for its member on the host, a tier with this ending for its cluster, or one of the names below.
 WHOLE = " as a whole"
 HOST, PROBE, RECORD = "the host", "the probe", "the record"
@@ -31,17 +31,31 @@ EXPANSION = ", before its members"
 REBUILT, FILLED, RESTARTED, STOPPED = ", rebuild", ", refill", ", restart", ", stop"
 
 
+class Verdict(t.TypedDict):
+    title: str
+    good: bool
+    causes: list[str]
+    changes: list[str]
+
+
+class Ending(t.TypedDict):
+    findings: list[str]
+    event: t.Literal["succeeded", "failed", "rolled_back"]
+    text: str
+    notifies: bool
+
+
 def tier_of(subject: str) -> str:
     return subject.removesuffix(WHOLE).removesuffix(EXPANSION)
 
 
 def selected(catalog: Catalog, name: str = "") -> Catalog:
-    """The tiers that a run is about: one with its parts, or all that have releases."""
+    """Returns the tiers that a run is about: one with its parts, or all that have releases."""
     return {tier: entry for tier, entry in rolled(catalog).items() if name in ("", tier, entry.get("part_of"))}
 
 
 def concerned(catalog: Catalog, groups: Groups, name: str = "") -> list[str]:
-    """The hosts that a run connects to. For one application they are its own, and the edge's where that has routes to it."""
+    """Returns the hosts that a run connects to. For one application: its own, and the edge's if it has routes."""
     tiers, managed = list(selected(catalog, name).values()), managed_hosts(catalog, groups)
     if not name or not tiers or any(entry["kind"] != "application" for entry in tiers):
         return managed
@@ -51,12 +65,12 @@ def concerned(catalog: Catalog, groups: Groups, name: str = "") -> list[str]:
 
 @dataclasses.dataclass
 class Run:
-    """``facts`` has the variables of all hosts. ``dry`` is a run that changes nothing.
+    """Answers questions about a run. ``facts`` has the variables of all hosts. A ``dry`` run changes nothing.
 
     With ``apart`` a failure concerns its own tier only. The run goes on without the hosts that are ``off``.
     """
 
-    catalog: t.Mapping[str, Entry]
+    catalog: Tiers
     facts: t.Mapping[str, Values]
     record: Record
     apart: bool = False
@@ -64,46 +78,50 @@ class Run:
     off: t.Sequence[str] = ()
 
     @property
+    def rollout(self) -> Rollout:
+        return t.cast(Rollout, self.record.rollout)
+
+    @property
     def plan(self) -> Plan:
-        empty = Plan(changes=0, refused=[], left=[], tiers={}, text="", table=[])
-        return t.cast(Plan, self.record.rollout.get("plan", empty))
+        return self.rollout.get("plan", Plan(changes=0, refused=[], left=[], tiers={}, text="", table=[]))
 
     @property
     def back_to(self) -> str:
-        """The release set that rollback.yml leads to."""
-        return str(self.record.rollout.get("back_to", ""))
+        """Returns the release set that rollback.yml leads to."""
+        return str(self.rollout.get("back_to", ""))
 
     @property
     def back_sets(self) -> t.Mapping[str, str]:
-        """By tier, the set that the rollback leads to."""
-        return t.cast(t.Mapping[str, str], self.record.rollout.get("back_sets", {}))
+        """Returns by tier, the set that the rollback leads to."""
+        return self.rollout.get("back_sets", {})
 
     @property
     def desired(self) -> Desired:
         return self.record.desired
 
     @property
-    def outcomes(self) -> dict[tuple[str, str], str]:
-        """By subject and host. A turn that was begun and never ended has lost its host."""
-        return {**self.record.outcomes, **dict.fromkeys(self.abandoned, LOST)}
+    def outcomes(self) -> dict[tuple[str, str], Outcome]:
+        """Returns the outcomes by subject and host. A turn that was begun and never ended has lost its host."""
+        ended = t.cast("dict[tuple[str, str], Outcome]", self.record.outcomes)
+        return {**ended, **dict.fromkeys(self.abandoned, LOST)}
 
     @property
     def abandoned(self) -> list[tuple[str, str]]:
         return list(self.record.begun)
 
     def silent(self) -> set[str]:
-        """The hosts that are off, and those of members that did not answer while they were staged."""
+        """Returns the hosts that are off, and those of members that did not answer while they were staged."""
         found = set(self.off)
         for planned in self.plan["tiers"].values():
             found.update(host for host, member in planned["members"].items() if member["state"] == SILENT)
         return found
 
+    def listed(self, host: str, fact: str) -> t.Sequence[str]:
+        return self.facts[host].get(fact) or ()
+
     def added(self, fact: str) -> list[str]:
-        """The sentences that playbooks and hooks have added to a fact of any host."""
-        found: list[str] = []
-        for facts in self.facts.values():
-            found += facts.get(fact) or ()
-        return found
+        """Returns the sentences that playbooks and hooks have added to a fact of any host."""
+        return [sentence for host in self.facts for sentence in self.listed(host, fact)]
 
     def staged(self, tier: str, host: str) -> Staged:
         return t.cast(Staged, self.facts[host].get(f"{self.catalog[tier]['prefix']}_release") or {})
@@ -115,7 +133,7 @@ class Run:
         return [host for host in self.catalog[tier]["hosts"] if host not in self.off]
 
     def left_behind(self, tier: str) -> list[str]:
-        """The members that stay stopped during a rollback, because they lack its release."""
+        """Returns the members that stay stopped during a rollback, because they lack its release."""
         members = {host: self.staged(tier, host) for host in self.present(tier)} if self.back_to else {}
         return [host for host, told in members.items() if told.get("state") == OUTSIDE]
 
@@ -123,11 +141,11 @@ class Run:
         return [host for host, member in self.plan["tiers"][tier]["members"].items() if member["state"] not in (SILENT, OUTSIDE)]
 
     def is_limited(self, tier: str) -> bool:
-        """Whether members of the tier stay as they are, because of --limit or because their host is off."""
+        """Tells whether members of the tier stay as they are, because of --limit or because their host is off."""
         return any(member["state"] == OUTSIDE for member in self.plan["tiers"][tier]["members"].values())
 
-    def ends(self, tier: str = "") -> set[str]:
-        """The outcomes that count for a tier, or all of them."""
+    def ends(self, tier: str = "") -> set[Outcome]:
+        """Returns the outcomes that count for a tier, or all of them."""
         alone = tier and (self.apart or tier in self.restaged)
         own = (tier, tier + WHOLE, tier + EXPANSION, PROBE, RECORD)
         return {outcome for (subject, _host), outcome in self.outcomes.items() if not alone or subject in own}
@@ -137,7 +155,7 @@ class Run:
         return [tier for tier, planned in self.plan["tiers"].items() if self.catalog[tier]["kind"] == "application" and is_new(planned)]
 
     def held_up(self) -> list[str]:
-        """The edge, if only new applications have failed and its other changes do not depend on the run's other tiers."""
+        """Returns the edge, if only new applications have failed and its other changes depend on no other tier."""
         failed = {tier_of(subject) for (subject, _host), outcome in self.outcomes.items() if outcome != DONE}
         if self.apart or self.dry or not failed or not failed <= set(self.new_applications):
             return []
@@ -156,34 +174,34 @@ class Run:
 
     @property
     def restaged(self) -> list[str]:
-        """The tiers whose members have all been staged again by the hook without_routes. Only their own failures stop them."""
+        """Returns the tiers that the hook without_routes has staged again. Only their own failures stop them."""
         tiers = [tier for tier, planned in self.plan["tiers"].items() if planned["roll"] and "without_routes" in self.catalog[tier]["hooks"]]
         return [tier for tier in tiers if all(self.facts[host].get("rollout_restaged") for host in self.plan["tiers"][tier]["roll"])]
 
     def stopped(self, tier: str = "") -> bool:
-        """Whether nothing more may be begun."""
+        """Tells whether nothing more may be begun."""
         return bool(self.plan["refused"] or self.ends(tier) - {DONE})
 
     def rolls_back(self, tier: str = "") -> bool:
         return bool(self.ends(tier) & {BACK, FAILED}) or self.lacks_migration(tier)
 
     def relatives(self, tier: str) -> list[str]:
-        """The other applications that are one release with this one."""
+        """Returns the other applications that are one release with this one."""
         return [name for group in self.record.relatives if tier in group for name in group if name != tier]
 
     def lacks_migration(self, tier: str) -> bool:
-        """Whether the migration of a relative has failed. This one has come first only if `order` says so."""
+        """Tells whether the migration of a relative has failed. This one has come first only if `order` says so."""
         failed = {subject for (subject, _host), outcome in self.outcomes.items() if outcome == UNCLEAR}
         return any(name + EXPANSION in failed for name in self.relatives(tier))
 
     def problems(self) -> list[str]:
-        """Everything that makes the run fail."""
+        """Returns everything that makes the run fail."""
         told = [*self.added("rollout_problems"), *self.record.problems]
         lost = [f"{name.removesuffix(EXPANSION)}: {host} cannot be reached any more." for name, host in self.abandoned]
         return list(dict.fromkeys([*told, *lost, *self.plan["refused"], *self.plan["left"], *self.not_applied()]))
 
     def not_applied(self) -> list[str]:
-        """The planned changes whose turn never came, since the run had stopped."""
+        """Returns the planned changes whose turn never came, since the run had stopped."""
         if self.apart or self.dry or not self.ends() - {DONE}:
             return []
         found, begun = [], {tier_of(subject) for subject, _host in self.outcomes}
@@ -204,22 +222,22 @@ class Run:
         return "The run stopped before its turn."
 
     def notes(self) -> list[str]:
-        """What steps have to say that is no problem, such as the evidence of a canary."""
+        """Returns what steps have to say that is no problem, such as the evidence of a canary."""
         return [*self.record.notes, *self.added("rollout_notes")]
 
     def succeeded(self) -> bool:
         return not self.stopped() and not self.problems()
 
     def passed(self, host: str) -> list[str]:
-        """The tiers whose release on a host becomes the last known good one. A lost host says nothing against what passed before."""
+        """Returns the tiers whose release on a host becomes the last known good one, also if a host was lost later."""
         good = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if subject.endswith(WHOLE) and outcome == DONE}
-        younger = self.facts[host].get("rollout_younger") or ()
+        younger = self.listed(host, "rollout_younger")
         kept = [tier for tier in self.plan["tiers"] if not self.rolls_back(tier if tier in self.restaged else "")]
         kept = [tier for tier in kept if not self.lacks_migration(tier)]
         return [tier for tier in kept if tier in good and host in self.answering(tier) and tier not in younger]
 
     def has_passed(self, tier: str) -> bool:
-        """Whether a tier's members have passed their final gate, or have needed no turn."""
+        """Tells whether a tier's members have passed their final gate, or have needed no turn."""
         if any(tier_of(subject) == tier for subject, _host in self.outcomes):
             return any(tier in self.passed(host) for host in self.answering(tier))
         planned = self.plan["tiers"][tier]
@@ -241,15 +259,15 @@ class Run:
 
     def good_set(self, tier: str) -> str:
         """Returns the name under which a member records the release that has passed."""
-        return self.record.announced.get(tier) or self.back_sets.get(tier) or self.back_to or self.record.rollout["run"]
+        return self.record.announced.get(tier) or self.back_sets.get(tier) or self.back_to or self.rollout["run"]
 
     def witnesses(self) -> list[str]:
-        """Hosts whose journals belong in the report: the members that changed, and the edge, which drains them."""
+        """Returns the hosts whose journals belong in the report: changed members, and the edge that drains them."""
         changed = [host for planned in self.plan["tiers"].values() for host in (*planned["new"], *planned["roll"])]
         return list(dict.fromkeys(changed + [host for entry in self.catalog.values() if entry["kind"] == "edge" for host in entry["hosts"]]))
 
-    def verdict(self) -> dict[str, t.Any]:
-        """What heads the report: the outcome, the first line of each cause, and what was to change."""
+    def verdict(self) -> Verdict:
+        """Returns what heads the report: the outcome, the first line of each cause, and what was to change."""
         ends, back = self.ends(), bool(self.back_to)
         if self.succeeded():
             title = "Rolled back as asked" if back else "Succeeded"
@@ -258,16 +276,17 @@ class Run:
         changes = [line for line in self.plan["text"].splitlines() if not line.startswith(" ")] + self.notes()
         return {"title": title, "good": self.succeeded(), "causes": [problem.partition("\n")[0] for problem in self.problems()], "changes": changes}
 
-    def ending(self, report: Values) -> dict[str, t.Any]:
-        """What people are notified of. `report` is the probe's."""
-        findings = [*self.problems(), *report.get("exceeded", ())]
+    def ending(self, report: Json) -> Ending:
+        """Returns what people are notified of. `report` is the probe's."""
+        probe = ProbeAnswer(report)
+        findings = [*self.problems(), *probe.exceeded]
         asked_back = bool(self.back_to) and not findings
-        blind = [f"Not measured from the beginning: {title}" for title in report.get("blind", ())]
+        blind = [f"Not measured from the beginning: {title}" for title in probe.blind]
         # The first line of each finding: the others come from logs, and may hold what is not for everybody.
-        lines = [finding.partition("\n")[0] for finding in findings] or [self.plan["text"], *self.notes(), *blind, *report.get("noticed", ())]
+        lines = [finding.partition("\n")[0] for finding in findings]
         return {
             "findings": findings,
             "event": "rolled_back" if BACK in self.ends() or asked_back else "failed" if findings else "succeeded",
-            "text": "\n".join(lines),
+            "text": "\n".join(lines or [self.plan["text"], *self.notes(), *blind, *probe.noticed]),
             "notifies": bool(findings or self.plan["changes"]),
         }

@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sequences of whole runs, such as a deployment or a restore. Each lists phases of engine.py."""
+"""Holds the sequences of whole runs, such as a deployment or a restore. Each lists phases of engine.py."""

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sequence of a rollback with data, without any I/O. data_work.py has what follows the exchange of the data.
-
-Private to this collection.
-"""
+"""Rolls back an application with its data, without any I/O. data_work.py has what follows their exchange."""
 
 from __future__ import annotations
 
@@ -17,12 +14,12 @@ from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import CLOSING, REPLACING, ROLLBACK, Operation
 from ..._backup import holds
 from ..._backup.sharing import Group
-from ..calls.answers import Answer
-from ..calls.requests import Calls, Together
+from ..calls.answers import Printed, ProgramAnswer, ReleaseAnswer
+from ..calls.kinds import BackupCommand, Command, Say
+from ..calls.requests import Calls, Together, ask
 from ..desired import intent, operations
-from ..model import Values
+from ..model import Staged
 from ..planning.members import Reported
-from ..steps.calls import Call
 from ..turns import points
 from . import with_data
 from .data_work import DataWork
@@ -30,7 +27,7 @@ from .with_data import Choice, Refusal
 
 
 def images_of(releases: t.Mapping[str, t.Mapping[str, str]], reported: Reported, host: str) -> list[str]:
-    """``releases`` are by application and host."""
+    """Returns the images that a host needs for the ``releases``, which are by application and host."""
     found = []
     for app, hosts in releases.items():
         if host in hosts:
@@ -49,13 +46,13 @@ class DataRollback(DataWork):
     point: str
     sharing: t.Mapping[str, Group]
     # What their members have reported.
-    reported: dict[str, dict[str, Values | None]] = dataclasses.field(default_factory=dict)
+    reported: dict[str, dict[str, Staged | None]] = dataclasses.field(default_factory=dict)
 
     # Choosing
 
     @property
     def unfinished(self) -> Operation | None:
-        """An earlier operation that still holds the application."""
+        """Returns an earlier operation that still holds the application."""
         for each in self.run.desired.operations:
             if self.app in each.apps and reconcile.is_unfinished(each, self.run.record.observed):
                 return each
@@ -63,7 +60,7 @@ class DataRollback(DataWork):
 
     @property
     def was_held(self) -> bool:
-        """Whether an earlier run may have left the data half replaced. One of format version 5 left only its marks."""
+        """Tells whether an earlier run may have left the data half replaced. Format version 5 left only its marks."""
         return self.app in self.run.held(())
 
     def almost_done(self) -> Operation | None:
@@ -71,7 +68,7 @@ class DataRollback(DataWork):
             is_named = self.point in ("", each.point, each.point.rpartition("-")[2])
             return each.kind == ROLLBACK and self.app in each.apps and is_named
 
-        return operations.almost_done(self.run.desired, is_same, self.run.record.rollout.get("started") or time.time())
+        return operations.almost_done(self.run.desired, is_same, self.run.rollout.get("started") or time.time())
 
     def choose(self) -> Calls[Choice]:
         """Changes nothing. Raises Refusal."""
@@ -92,7 +89,7 @@ class DataRollback(DataWork):
             command = self.reconciler.command(earlier.command)
             self.run.record.advice = [earlier.command]
             raise Refusal(f"A restore of the data of {self.app} has not ended. End it first, by `{command}`.")
-        known = (yield from self.ask("list"))["points"]
+        known = (yield from self.ask_for_points("list"))["points"]
         if earlier and earlier.kind == ROLLBACK and earlier.phase in (CLOSING, REPLACING):
             name = name or earlier.point
         elif self.was_held and not name:
@@ -102,7 +99,7 @@ class DataRollback(DataWork):
         reported = with_data.without_hosts(self.reported, self.run.off)
         choice = with_data.choose(self.app, group, known, reported, self.run.desired, name)
         if not choice["done"]:
-            yield from self.ask("check", point=choice["point"])
+            yield from self.ask_for_points("check", point=choice["point"])
         return choice
 
     def read_members(self, apps: t.Sequence[str]) -> Calls[None]:
@@ -111,18 +108,18 @@ class DataRollback(DataWork):
 
         def read(host: str) -> Calls[None]:
             for app in [app for app in apps if host in self.reported[app]]:
-                answer = Answer((yield self.reading(app, host)))
+                answer = ReleaseAnswer((yield self.reading(app, host)))
                 if answer.failed:
                     self.engine.warnings.append(f"{app} on {host}: {answer.message}")
                 else:
-                    self.reported[app][host] = answer.values
+                    self.reported[app][host] = answer.staged
 
         yield Together([read(host) for host in self.hosts])
 
-    def ask(self, do: str, **request: t.Any) -> Calls[Values]:
+    def ask_for_points(self, do: str, **request: object) -> Calls[Printed]:
         """Raises Refusal."""
-        call = Call(command=points.command(do, **request), host=self.backup_host, reads=True)
-        answer = points.answer_in((yield call))
+        call = BackupCommand(points.command(do, **request), host=self.backup_host, reads=True)
+        answer = (yield from ask(call)).printed
         if "problem" in answer:
             raise Refusal(f"No recovery point can be used: {answer['problem']}")
         return answer
@@ -139,8 +136,8 @@ class DataRollback(DataWork):
         if choice["done"]:
             self.engine.problem(choice["text"])
             return
-        yield Call("say", {"lines": choice["text"].splitlines(), "plain": True})
-        platform = self.reconciler.variables["platform_name"]
+        yield Say(lines=choice["text"].splitlines(), plain=True)
+        platform = self.reconciler.settings["platform_name"]
         if self.in_check_mode or self.stores.options.confirm != platform:
             advice = f"To roll back, run this with -e restore_confirm={platform} and without --check."
             self.engine.problem(f"Nothing was changed. {advice}")
@@ -157,7 +154,7 @@ class DataRollback(DataWork):
             yield self.end_drills()
             answer, problem = yield from self.prepare(self.command_for("try", choice, self.name), point["data"])
             if answer.failed:
-                problem = points.answer_in(answer.values).get("problem") or problem
+                problem = answer.printed.get("problem") or problem
             if problem:
                 self.engine.problem(f"Nothing was stopped or changed. {problem}")
         if not self.run.succeeded():
@@ -171,14 +168,14 @@ class DataRollback(DataWork):
             yield from self.return_data(choice, begun.first, was_held)
 
     def pull_images(self, choice: Choice, host: str) -> Calls[None]:
-        """The old releases could not start on the restored data without them. A cluster pulls its own."""
+        """Pulls the images that the old releases need to start on the restored data. A cluster pulls its own."""
         catalog = self.stores.catalog
         releases = {app: hosts for app, hosts in choice["releases"].items() if not catalog[app]["remote"]}
         for image in images_of(releases, self.reported, host):
             name = shlex.quote(image)
             pull = f"test ! -e {REGISTRIES} || {ROUTE} {name}; docker pull -q {name}"
             command = f"docker image inspect {name} >/dev/null 2>&1 || {{ {pull}; }}"
-            answer = Answer((yield Call(command=command, host=host)))
+            answer = yield from ask(Command(command, host=host))
             if answer.failed:
                 cause = (answer.output.strip() or answer.message.strip()).rpartition("\n")[2]
                 self.engine.problem(f"Nothing was changed. {host} cannot get {image}: {cause}")
@@ -197,8 +194,8 @@ class DataRollback(DataWork):
         """Sets the newer writes aside, and restores the point."""
         yield self.end_drills()
         returning = self.command_for("return", choice, first, was_held)
-        answer = Answer((yield self.with_logins(returning, choice["point"]["data"])))
-        told = points.answer_in(answer.values)
+        answer = ProgramAnswer((yield self.with_logins(returning, choice["point"]["data"])))
+        told = answer.printed
         draft, own = self.replacing()
         if "undo" in told:
             own.replaced, own.sets = True, dict(choice["sets"])

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The sequence of a restore, without any I/O. data_work.py has what follows the exchange of the data.
-
-Private to this collection.
-"""
+"""Restores data, without any I/O. data_work.py has what follows their exchange."""
 
 from __future__ import annotations
 
@@ -19,10 +16,10 @@ from ..._backup.options import Options
 from ..._backup.sharing import Group
 from ..._base.playbook_options import time_problems
 from ..calls.answers import ProgramAnswer
-from ..calls.requests import Calls
+from ..calls.kinds import BackupCommand, Say
+from ..calls.requests import Calls, ask
 from ..desired import operations
-from ..model import Values
-from ..steps.calls import Call
+from ..model import Json
 from ..turns import points
 from .data_work import DataWork, Stores, repeated_if_lost
 
@@ -40,7 +37,7 @@ def option_problems(stores: Stores) -> list[str]:
 
 
 def refusal(stores: Stores, platform: str) -> str:
-    """Why the restore must not even take the lock."""
+    """Returns why the restore must not even take the lock."""
     options, problems = stores.options, option_problems(stores)
     if not problems and options.confirm == platform and (options.to or options.point):
         return ""
@@ -70,7 +67,7 @@ def command_of(options: Options) -> list[str]:
 
 @dataclasses.dataclass(kw_only=True)
 class Restore(DataWork):
-    """``home`` is the directory of the backup program's records. ``sharing`` is needed to restore an application.
+    """Restores stores, or an application with its ``sharing``. ``home`` has the backup program's records.
 
     The run's `result` has `rc` and `stdout` as a command has them, the `report` that the playbook has to show, and
     whether the restore `goes_on` without a connection.
@@ -87,7 +84,7 @@ class Restore(DataWork):
         if not self.backup_host:
             self.engine.problem(NO_BACKUP_HOST)
             return
-        command, now = command_of(options), self.run.record.rollout["started"]
+        command, now = command_of(options), self.run.rollout["started"]
         earlier = operations.almost_done(self.run.desired, lambda each: each.command == command, now)
         if earlier and not options.recovers and not self.in_check_mode:
             result["rc"] = 0
@@ -113,7 +110,7 @@ class Restore(DataWork):
         """Finds the moment of an application's stores, and says it. Returns why there is none."""
         options = self.stores.options
         listing = points.command("list") if options.point else "platform-backup points"
-        answer = ProgramAnswer((yield Call(command=listing, host=self.backup_host, reads=True)))
+        answer = yield from ask(BackupCommand(listing, host=self.backup_host, reads=True))
         if (known := answer.document) is None:
             return self.not_begun() if answer.lost else answer.cause
         try:
@@ -121,12 +118,12 @@ class Restore(DataWork):
             if options.point:
                 choice = app_restore.by_name(group, known["points"], options.point)
             else:
-                choice = app_restore.by_time(group, known, options.moment, self.run.record.rollout["started"])
+                choice = app_restore.by_time(group, known, options.moment, self.run.rollout["started"])
         except Unreachable as cause:
             return str(cause)
         if problems := self.stores.plan(list(choice.point["data"]), "")["problems"]:
             return " ".join(problems)
-        yield Call("say", {"lines": choice.lines, "plain": True})
+        yield Say(lines=choice.lines, plain=True)
         tier = ",".join(choice.point["data"])
         self.asked = dataclasses.replace(options, app="", tier=tier, to="", point=json.dumps(choice.point))
         return ""
@@ -136,7 +133,7 @@ class Restore(DataWork):
         return [each for each in earlier if operations.overlaps(each, new.apps, new.stores)]
 
     def users(self) -> list[str]:
-        """What has to be held."""
+        """Returns what has to be held."""
         options = self.stores.options
         if options.app:
             return self.sharing[options.app]["apps"]
@@ -166,7 +163,7 @@ class Restore(DataWork):
         return f"Nothing was stopped or restored. {problem}" if problem and not answer.lacks_command else ""
 
     def put_into_place(self, attempt: str) -> Calls[None]:
-        """All runs of one ``attempt`` restore the same backup, and have the undo of the first."""
+        """Exchanges the data. All runs of one ``attempt`` restore the same backup, and have the undo of the first."""
         options, result = self.asked, self.run.record.result
         words = ["platform-backup", "restore", *options.tiers, "--into-place", *options.arguments]
         if options.recovers:
@@ -206,7 +203,8 @@ class Restore(DataWork):
         draft, own = self.replacing()
         broken = [store for store in restoring or {} if store in own.stores]
         if broken and not options.recovers:
-            operations.keep_holding(draft, own, self.stores.users(broken, ""), stores=broken, restarts=[])
+            held = operations.keep_holding(draft, own, self.stores.users(broken, ""))
+            held.stores, held.restarts = broken, []
         # A recovery or another restore has to bring these back, and has its own hold.
         waiting = self.stores.users(holds.not_whole(restoring or {}, recovery or {}), "")
         own.apps, own.pages = ([name for name in names if name not in waiting] for names in (own.apps, own.pages))
@@ -218,9 +216,9 @@ class Restore(DataWork):
         operations.go_on(draft, own, self.run.catalog, has_changed=is_restored)
         yield from self.reconciler.write(draft)
 
-    def read_record(self, path: str) -> Calls[Values | None]:
-        """Empty if there is no such file, and None if it cannot be read."""
+    def read_record(self, path: str) -> Calls[Json | None]:
+        """Returns a JSON file of the backup host. Empty if there is no such file, and None if it cannot be read."""
         file = shlex.quote(path)
         command = f"if [ -e {file} ]; then cat {file}; else echo '{{}}'; fi"
-        answer = yield from repeated_if_lost(Call(command=command, host=self.backup_host, reads=True))
+        answer = yield from repeated_if_lost(BackupCommand(command, host=self.backup_host, reads=True))
         return ProgramAnswer(answer.values).document

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the playbooks that take members down may do, and in which order. Pure.
-
-Private to this collection.
-"""
+"""Decides what the playbooks that take members down may do, and in which order. Pure."""
 
 from __future__ import annotations
 
@@ -17,7 +12,7 @@ Tiers = t.Mapping[str, Entry]
 
 
 def stop(catalog: Tiers, asked: t.Sequence[str]) -> dict[str, list[str]]:
-    """The tiers to stop, clients first. `all` names every one that runs on hosts."""
+    """Returns the tiers to stop, clients first. `all` names every one that runs on hosts."""
     tiers = [name for name, entry in rolled(catalog).items() if not entry["remote"]]
     accepted = f"Accepted are all, or one or more of {', '.join(tiers)}, separated by commas."
     known = bool(asked) and set(asked) <= {*tiers, "all"}
@@ -28,7 +23,7 @@ def stop(catalog: Tiers, asked: t.Sequence[str]) -> dict[str, list[str]]:
 
 
 def rebuild(catalog: Tiers, found: Backups, asked: t.Sequence[str]) -> dict[str, list[str]]:
-    """The tiers whose data are set aside: those that were asked for, and those whose data follow from them."""
+    """Returns the tiers whose data are set aside: those that were asked for, and those whose data follow from them."""
     # Volumes are no tier that could be emptied.
     found = {name: backup for name, backup in found.items() if "applications" not in backup}
     emptied = [name for name in reversed(list(catalog)) if name in found and {name, found[name]["follows"]} & set(asked)]
@@ -36,9 +31,10 @@ def rebuild(catalog: Tiers, found: Backups, asked: t.Sequence[str]) -> dict[str,
 
 
 def removal(known: Tiers, catalog: Tiers, groups: Groups, host: str, present: t.Collection[str]) -> dict[str, list[str]]:
-    """``known`` has the tiers of all roles, and ``present`` those with a release on the host. Any other is an application.
+    """Plans the removal of a host. ``known`` has the tiers of all roles, and any other one is an application.
 
-    ``first`` are stopped before the others learn of the change. The rest has to run until its cluster lets it go.
+    ``present`` have a release on the host. ``first`` are stopped before the others learn of the change. The rest has
+    to run until its cluster lets it go.
     """
     # A service without a group follows the applications.
     placed = [entry for entry in on_host(catalog, host).values() if entry["kind"] != "service" or entry["group"] in groups]

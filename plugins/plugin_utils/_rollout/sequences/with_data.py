@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Where a rollback with data leads, and what people are told before and after it. Pure.
-
-Private to this collection.
-"""
+"""Finds where a rollback with data leads, and what people are told before and after it. Pure."""
 
 from __future__ import annotations
 
@@ -15,6 +10,7 @@ from ....module_utils._base.points import KEPT_DAYS, Point
 from ....module_utils._base.times import iso
 from ....module_utils._desired.model import App, Desired, ReleaseSet
 from ..._backup.sharing import Group, in_words, without
+from ..model import Staged
 from ..planning import rollback
 from ..planning.members import Reported
 
@@ -23,11 +19,11 @@ DAY = 86400
 
 
 class Refusal(Exception):
-    """Nothing is changed."""
+    """Tells why nothing is changed."""
 
 
 class Choice(t.TypedDict):
-    """``sets`` are by application, ``releases`` by application and host. It is ``done`` if it has ended already."""
+    """Holds the chosen point, ``sets`` by application, and ``releases`` by host too. If ``done``, it has ended."""
 
     point: Point
     sets: dict[str, str]
@@ -92,7 +88,7 @@ def latest(points: t.Sequence[Point], apps: t.Mapping[str, App]) -> Point:
 
 
 def without_hosts(reported: Reported, off: t.Collection[str]) -> Reported:
-    """The members on the hosts that are on. Raises Refusal if an application has none."""
+    """Returns the members on the hosts that are on. Raises Refusal if an application has none."""
     found = {}
     for app, members in reported.items():
         found[app] = {host: told for host, told in members.items() if host not in off}
@@ -102,7 +98,7 @@ def without_hosts(reported: Reported, off: t.Collection[str]) -> Reported:
 
 
 def is_outdated(one: ReleaseSet, app: App, done: bool) -> bool:
-    """Unless it is named, a point never leads further back than a plain rollback does."""
+    """Tells whether a set is further back than a plain rollback leads. Only a named point may go there."""
     good = [each.name for each in app.sets if not each.withdrawn and each.name <= app.set]
     return one.name not in good[: 1 if done else 2]
 
@@ -115,7 +111,7 @@ def choose(
     desired: Desired,
     name: str,
 ) -> Choice:
-    """``points`` has the newest first. ``name`` is that of one, or empty. Raises Refusal."""
+    """Chooses the point ``name``, or else the latest of ``points``, which has the newest first. Raises Refusal."""
     if silent := [host for members in reported.values() for host, told in members.items() if not told]:
         raise Refusal(f"The releases on {silent[0]} cannot be read, so nothing is stopped. The cause is above.")
     points = [each for each in points if app in each["apps"]]
@@ -153,7 +149,7 @@ def announcement(point: Point, reported: Reported, releases: t.Mapping[str, t.Ma
     for app, hosts in releases.items():
         changes = []
         for host, release in hosts.items():
-            told = reported[app][host] or {}
+            told = t.cast(Staged, reported[app][host] or {})
             if release != told["current"]:
                 changes += rollback.image_changes(told, release) or ["gets its release of that time"]
         lines.append(f"  {app}: {changes[0] if changes else 'keeps its release' if hosts else 'does not start'}")
@@ -164,7 +160,7 @@ def announcement(point: Point, reported: Reported, releases: t.Mapping[str, t.Ma
 
 
 def way_back(app: str, point: Point, undo: Point, days: int, command: t.Callable[[list[str]], str]) -> list[str]:
-    """``undo`` has the writes that were set aside. ``command`` makes a command of `corrente` from its words."""
+    """Returns how to get back the writes in ``undo``. ``command`` makes a command of `corrente` from its words."""
     second = iso(math.ceil(undo["time"]))
     beside = ["-e", f"restore_tier={','.join(undo['data'])}", "-e", f"restore_to={second}"]
     return [

@@ -1,18 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds the code that takes a step: a hook of a tier in tiers/, or the calls that calls.py has for all tiers. Pure.
-
-Private to this collection.
-"""
+"""Finds the code that takes a step: a hook of a tier in tiers/, or the calls that calls.py has for all tiers. Pure."""
 
 from __future__ import annotations
 
-from ..model import HostStep
-from ..tiers.member import Calls, Member
+from ..calls.requests import Asks
+from ..model import HostStep, Result
+from ..tiers.member import Member
 from ..tiers.table import HOOKS
 from . import calls, measured_canary, results, steps
 
 
-def perform(at: HostStep, context: calls.Context) -> Calls:
+def perform(at: HostStep, context: calls.Context) -> Asks[Result]:
     """Takes a step that needs no task file. A variable that cannot be resolved fails the step."""
     step, name = at.step, at.step.name
     try:

@@ -1,104 +1,98 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes a step's result from the answers to its calls, and says what the run's record keeps of it. Pure.
-
-Private to this collection.
-"""
+"""Makes a step's result from the answers to its calls, and says what the run's record keeps of it. Pure."""
 
 from __future__ import annotations
 
 import typing as t
 
 from ....module_utils._gate.contract import FAIL
-from ..model import HostStep, Values
+from ..calls import kinds
+from ..calls.answers import Answer, ProgramAnswer, SilenceAnswer
+from ..calls.requests import CONTROLLER, Asks, Call, ask
+from ..model import HostStep, Json, Result
 from ..run.record import Record
 from ..turns import outcome, points
 from . import steps
-from .calls import CONTROLLER, Call, Unresolved
+from .calls import Unresolved, picked
 
 
-def perform(at: HostStep, calls: t.Iterable[Call]) -> t.Generator[Call, Values, Values]:
-    """Gives each call, also after one has failed. The result has the lines for people in `said`."""
+def perform(at: HostStep, calls: t.Iterable[Call]) -> Asks[Result]:
+    """Makes each call, also after one has failed. The result has the lines for people in `said`."""
     if isinstance(at.step, steps.RecoveryPoint):
         return (yield from make_point(at.step.tier, list(calls)))
-    answers: list[Values] = []
-    failed: list[Values] = []
+    answers: list[Result] = []
+    failed: list[Result] = []
     silent, said, ids = [], [], {}
     for call in calls:
-        if call.after_failure and not any(answer.get("verdict") == FAIL for answer in failed):
+        if call.after_failure and not any(each.get("verdict") == FAIL for each in failed):
             continue
-        answer = yield call
+        answer = yield from ask(call)
         # A gate on the controller that gives no answer has not passed.
         is_for_another_host = call.host not in ("", CONTROLLER)
-        if isinstance(at.step, steps.Lock) and at.step.vital and answer.get("lost"):
+        if isinstance(at.step, steps.Lock) and at.step.vital and answer.lost:
             failed.append(unconfirmed(call, answer))
-        elif answer.get("lost") and (is_for_another_host or call.optional or at.step.unchecked):
+        elif answer.lost and (is_for_another_host or call.optional or at.step.unchecked):
             silent.append(call.host or at.host)
             said.append(call.warning or f"{silent[-1]} cannot be reached. The rollout goes on without it.")
-        elif answer.get("failed") and call.optional:
+        elif answer.failed and call.optional:
             said += filter(None, [call.warning])
-        elif answer.get("failed") or answer.get("refused"):
-            failed.append({**answer, "failed": True})
+        elif answer.failed or answer.refused:
+            failed.append({**answer.result, "failed": True})
         else:
-            answers.append(answer)
-            said += answer.get("stdout", "").splitlines()
-        if answer.get("id"):
-            ids[call.arguments["url"]] = answer["id"]
+            answers.append(answer.result)
+            said += answer.output.splitlines()
+        if isinstance(call, kinds.Silence) and isinstance(answer, SilenceAnswer) and answer.id:
+            ids[call.url] = answer.id
 
     if isinstance(at.step, steps.CheckPeers):
         return {"failed": bool(silent), "silent": silent, "msg": f"{', '.join(silent)} cannot be reached."}
-    found = {"silent": silent, "said": said, "ids": ids, "changed": any(answer.get("changed") for answer in answers)}
+    found = Result(silent=silent, said=said, ids=ids, changed=any(each.get("changed") for each in answers))
     if failed:
         return {**failed[0], **found, "failed": True, "msg": outcome.Failure({"results": failed}).cause}
     if isinstance(at.step, steps.LocalCanary) and answers:
         canary = f"{at.step.tier} on {at.host}, canary of {round(answers[0]['elapsed'])} s"
         found["notes"] = [f"{canary}: {answers[0]['observed']['evidence']}"]
-    return {**(answers[0] if answers else {}), **found}
+    return {**answers[0], **found} if answers else found
 
 
-def first_unless_failed(
-    calls_of: t.Callable[[str, str], t.Sequence[Call]],
-    tier: str,
-    host: str,
-) -> t.Generator[Call, Values, Values]:
+def first_unless_failed(calls_of: t.Callable[[str, str], t.Sequence[Call]], tier: str, host: str) -> Asks[Result]:
     """Makes a member's calls up to one that fails. Returns that answer, or else the first one."""
     answers = []
     try:
         for call in calls_of(tier, host):
-            answers.append((yield call))
-            if answers[-1].get("failed"):
-                return answers[-1]
+            answers.append((yield from ask(call)))
+            if answers[-1].failed:
+                return answers[-1].result
     except Unresolved as error:
         return {"failed": True, "msg": str(error)}
-    return answers[0]
+    return answers[0].result
 
 
-def make_point(app: str, calls: t.Sequence[Call]) -> t.Generator[Call, Values, Values]:
-    """Only a run that cannot confirm its lock fails here. Without a point, the rollout warns and goes on."""
+def make_point(app: str, calls: t.Sequence[Call]) -> Asks[Result]:
+    """Makes a recovery point. Without one the rollout warns and goes on. Only an unconfirmed lock fails the step."""
     if not calls:
         return {"notes": [points.note(app, None)]}
-    made = yield calls[0]
-    if made.get("lost"):
-        held = yield calls[1]
-        if held.get("failed") or held.get("refused"):
+    made = ProgramAnswer((yield calls[0]))
+    if made.lost:
+        held = yield from ask(calls[1])
+        if held.failed or held.refused:
             return unconfirmed(calls[1], held)
-        made = yield calls[2]
+        made = ProgramAnswer((yield calls[2]))
     return {"notes": [points.note(app, made)], "has_point": not points.fault_of(made)}
 
 
-def unconfirmed(call: Call, answer: Values) -> Values:
-    """The failure of a check of the lock that a migration depends on."""
-    cause = answer["msg"]
-    if answer.get("lost"):
+def unconfirmed(call: Call, answer: Answer) -> Result:
+    """Returns the failure of a check of the lock that a migration depends on."""
+    cause = answer.message
+    if answer.lost:
         cause = f"The lock on {call.host} cannot be checked, so no migration was started. Deploy again when it answers."
     return {"failed": True, "msg": cause}
 
 
-def events(at: HostStep, result: Values, record: Record, now: float) -> dict[str, t.Any]:
-    """For Record.apply."""
+def events(at: HostStep, result: Json, record: Record, now: float) -> dict[str, object]:
+    """Returns what the run's record keeps of a result, for Record.apply."""
     step, turn = at.step, at.turn
-    found: dict[str, t.Any] = {name: result[name] for name in ("silent", "notes", "facts") if result.get(name)}
+    found = {name: result[name] for name in ("silent", "notes", "facts") if result.get(name)}
     match step:
         # The check of the lock after a recovery point is in the middle of its turn.
         case steps.Begin() if steps.RecoveryPoint.name not in at.earlier:
@@ -114,15 +108,14 @@ def events(at: HostStep, result: Values, record: Record, now: float) -> dict[str
         case steps.Report():
             found["problems"] = step.problems
         case steps.Gate() if "verdict" in result or "msg" in result:
-            kept = ("verdict", "reasons", "margin", "observed", "msg")
-            found["gates"] = {step.tier: {name: result[name] for name in kept if name in result}}
+            found["gates"] = {step.tier: picked(result, "verdict", "reasons", "margin", "observed", "msg")}
         case steps.Diagnose() if "log" in result:
             found["logs"] = {step.tier: result["log"]}
     return found
 
 
-def without_lock(keeper: str, answer: Values) -> str:
-    """Why a run cannot begin, from the failed answer of the module rollout_lock."""
+def without_lock(keeper: str, answer: Json) -> str:
+    """Returns why a run cannot begin, from the failed answer of the module rollout_lock."""
     if not answer.get("lost"):
         return str(answer["msg"])
     return (
@@ -132,5 +125,5 @@ def without_lock(keeper: str, answer: Values) -> str:
     )
 
 
-def not_recorded(tier: str, host: str, answer: Values) -> str:
+def not_recorded(tier: str, host: str, answer: Json) -> str:
     return f"{tier} on {host} was not recorded as last known good: {answer['msg']}"

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The kinds of steps. release.py and turns.py put them in order, and calls.py says what each one calls.
-
-Private to this collection.
-"""
+"""Defines the kinds of steps. release.py and turns.py put them in order, and calls.py says what each one calls."""
 
 from __future__ import annotations
 
@@ -12,11 +7,14 @@ import dataclasses
 import typing as t
 
 from ....module_utils._gate.contract import AFTER
+from ..frozen import Frozen
+
+if t.TYPE_CHECKING:
+    from ..model import Outcome, Values
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
-class Step:
-    """Task files read it as `rollout_do`."""
+class Step(Frozen):
+    """Describes one step of a turn. Task files read it as `rollout_do`."""
 
     # Its name in titles, and that of the hook which a tier needs for it.
     name: t.ClassVar[str] = ""
@@ -39,32 +37,29 @@ class Step:
         return self.activity
 
     def format(self, host: str) -> str:
-        """For the status line. Empty if the step is not shown."""
+        """Returns the status line. Empty if the step is not shown."""
         place = " on ".join(filter(None, [self.tier, host]))
         return f"{place}: {self.doing()}" if self.doing() and not self.dry else ""
 
-    def as_dict(self) -> dict[str, t.Any]:
-        """Without the fields that are not set."""
-        found: dict[str, t.Any] = {"do": type(self).__name__, "tier": "", "step": ""}
+    def as_dict(self) -> dict[str, object]:
+        """Returns the step as JSON, without the fields that are not set."""
+        found: dict[str, object] = {"do": type(self).__name__, "tier": "", "step": ""}
         for name, value in vars(self).items():
             if value:
                 found[name] = value
         return found
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Begin(Step):
     name = "begin"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Lock(Begin):
     """Begins a turn, unless the run has lost the platform's lock."""
 
     name = "renew the lock"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Switch(Step):
     """Starts a release. The ``state`` is active or reverted. A ``recorded`` release has run before."""
 
@@ -78,9 +73,8 @@ class Switch(Step):
         return "starting the earlier release" if self.recorded else "starting the release"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Asking(Step):
-    """A step that may ask a gate: its ``phase``, the event that a start must follow, and the version to come."""
+    """Describes a step that may ask a gate: its ``phase``, the event that a start must follow, and the next version."""
 
     phase: str = ""
     since: str = ""
@@ -92,7 +86,6 @@ class Asking(Step):
     reloads: bool = False
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Gate(Asking):
     name = "gate"
 
@@ -102,7 +95,6 @@ class Gate(Asking):
         return "waiting until it is healthy" if self.phase == AFTER else "checking that the cluster is ready"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Canary(Gate):
     """Compares the member with those that still have the old release."""
 
@@ -110,12 +102,10 @@ class Canary(Gate):
     activity = "comparing the new release with the old one"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class MeasuredCanary(Canary):
-    """For a tier without a canary of its own: Prometheus compares, or else the tier's gate watches."""
+    """Lets Prometheus compare, or else the tier's gate watch, for a tier without a canary of its own."""
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class LocalCanary(Gate):
     """Compares the new release with the old one beside it. It is the gate too."""
 
@@ -123,13 +113,11 @@ class LocalCanary(Gate):
     activity = "comparing the new release with the old one"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class SmokeTest(Asking):
     name = "trial"
     activity = "running the smoke test"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Drain(Asking):
     """Takes the load from ``slot``, by default from the old one or the whole member."""
 
@@ -139,7 +127,6 @@ class Drain(Asking):
     whole: bool = False
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Undrain(Step):
     """Gives both slots their load back. With ``old_only`` only ``slot``, by default the old one."""
 
@@ -151,7 +138,6 @@ class Undrain(Step):
     hurried: bool = False
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Retire(Step):
     """Stops the old release."""
 
@@ -159,7 +145,6 @@ class Retire(Step):
     activity = "stopping the old release"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Stop(Step):
     """Stops a member that lacks the release that should run."""
 
@@ -167,7 +152,6 @@ class Stop(Step):
     activity = "stopping it, because it lacks the release"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Restored(Step):
     """Updates a tier for restored data. One whose data follow from them is emptied."""
 
@@ -175,7 +159,6 @@ class Restored(Step):
     activity = "updating it for the restored data"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Refilled(Step):
     """Waits until an emptied member has its data again."""
 
@@ -183,35 +166,31 @@ class Refilled(Step):
     activity = "rebuilding its data"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class AfterRestore(Step):
     name = "after_restore"
     activity = "running after_restore"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class RecoveryPoint(Step):
     name = "recovery point"
     activity = "making a recovery point"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Migrate(Step):
-    """``migrate`` is the phase: plan, expand or migrate."""
+    """Runs a migration. ``migrate`` is the phase: plan, expand or migrate."""
 
     name = "migrate"
     migrate: str
 
     @property
     def key(self) -> str:
-        """The key of an application that has the phase's command."""
+        """Returns the key of an application that has the phase's command."""
         return {"plan": "before_rollback", "expand": "before_deploy", "migrate": "after_deploy"}[self.migrate]
 
     def doing(self) -> str:
         return f"running {self.key}"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class AfterMigration(Step):
     """Tells a ``service`` that the application has changed its schema."""
 
@@ -220,25 +199,21 @@ class AfterMigration(Step):
     service: str
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Configure(Step):
     name = "settle"
     activity = "configuring users and settings"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class ConfigureNew(Step):
     name = "settle_new"
     activity = "configuring the new members"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class FindLeader(Step):
     name = "leader"
     activity = "finding the leader"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Restage(Step):
     """Stages a release again, without the routes of the applications ``unrouted``."""
 
@@ -247,18 +222,16 @@ class Restage(Step):
     unrouted: t.Sequence[str] = ()
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Silence(Step):
-    """The ``state`` is made or expired. Without a tier it is about the whole host."""
+    """Silences alerts. The ``state`` is made or expired. Without a tier it is about the whole host."""
 
     name = "silence"
     state: str
     seconds: int = 0
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Backups(Step):
-    """The backups ``of`` some tiers are held or resumed. A ``hurried`` step does not wait for one that runs."""
+    """Pauses or resumes the backups ``of`` some tiers. A ``hurried`` step does not wait for one that runs."""
 
     name = "backups"
     state: str
@@ -269,15 +242,13 @@ class Backups(Step):
         return "pausing backups" if self.state == "held" else ""
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Work(Step):
-    """The maintenance of a host."""
+    """Maintains a host."""
 
     name = "work"
     activity = "maintaining the host"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class CheckPeers(Step):
     """Fails if one of the ``peers`` cannot be reached."""
 
@@ -286,13 +257,11 @@ class CheckPeers(Step):
     peers: t.Sequence[str]
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Diagnose(Step):
     name = "diagnose"
     activity = "collecting diagnostics"
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class Report(Step):
     """Adds ``problems`` to the run's."""
 
@@ -300,13 +269,12 @@ class Report(Step):
     problems: t.Sequence[str] = ()
 
 
-@dataclasses.dataclass(frozen=True, kw_only=True)
 class End(Report):
     name = "record the outcome"
-    outcome: str = ""
+    outcome: Outcome | t.Literal[""] = ""
 
 
-def from_dict(given: t.Mapping[str, t.Any]) -> Step:
-    """The inverse of Step.as_dict. What a driver has added for its display is left out."""
+def from_dict(given: Values) -> Step:
+    """Decodes what Step.as_dict has made. What a driver has added for its display is left out."""
     kind: type[Step] = globals()[given["do"]]
     return kind(**{field.name: given[field.name] for field in dataclasses.fields(kind) if field.name in given})

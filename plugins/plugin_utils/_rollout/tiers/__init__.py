@@ -1,5 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hooks of the collection's own tiers, as calls. Each file has one tier's, and table.py lists them. Pure.
-
-Private to this collection.
-"""
+"""Holds the hooks of the collection's own tiers, as calls. Each file has one tier's, and table.py lists them."""

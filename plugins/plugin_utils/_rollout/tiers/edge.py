@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import json
 import shlex
+import typing as t
 
-from ....module_utils._gate.contract import AFTER, BEFORE, FINAL, PREFLIGHT
+from ....module_utils._gate.contract import AFTER, BEFORE, FINAL, PASS, PREFLIGHT
 from ....module_utils._release.model import NEW
 from ..._catalog.probes import is_new
-from ..calls.answers import Answer, GateAnswer
-from ..model import Values
+from ..calls.answers import GateAnswer
+from ..calls.kinds import Command, Repair
+from ..calls.requests import Call, ask
+from ..model import Json, Result
 from ..steps import steps
-from ..steps.calls import Call
 from .member import Calls, Hook, Member, gate_options
 
 # The fact with the paths of the applications that have answered through a member before its turn.
@@ -40,19 +42,19 @@ def others(member: Member) -> list[str]:
 
 
 def shares_address(member: Member) -> bool:
-    """Whether the members pass one virtual address among themselves."""
+    """Tells whether the members pass one virtual address among themselves."""
     return not member.value("__edge_balanced") and not member.value("__edge_apart")
 
 
 def show_address(member: Member) -> Call:
     """Prints something if the host has the virtual address."""
     words = ["ip", "-oneline", "address", "show", "to", member.value("platform_vip")]
-    return Call(command=shlex.join(words), reads=True)
+    return Command(shlex.join(words), reads=True)
 
 
 def leader(member: Member) -> Calls:
-    """The member that holds the virtual address is updated last."""
-    held = Answer((yield show_address(member)))
+    """Finds out whether the member holds the virtual address. That one is updated last."""
+    held = yield from ask(show_address(member))
     return {"facts": {"edge_leader": bool(held.output.strip()) and not member.value("__edge_apart")}}
 
 
@@ -60,7 +62,7 @@ def leader(member: Member) -> Calls:
 
 
 def gate(member: Member) -> Calls:
-    """Its own page says nothing of what the edge passes on. So what has answered before a turn must answer after."""
+    """Checks the edge's own page, and that each application which has answered before a turn answers after it."""
     step, options = member.at.step, gate_options(member, "http_gate")
     assert isinstance(step, steps.Asking)
     # Before the last reload, another member may answer at the virtual address with the certificate that is replaced.
@@ -70,7 +72,7 @@ def gate(member: Member) -> Calls:
     # A new edge runs our own servers, and nobody uses it yet. Its applications are watched for the usual time.
     if step.phase == FINAL and is_new(member.context.run.plan["tiers"].get(member.tier, {})):
         options["interval"] = min(float(options["interval"]), NEW_INTERVAL)
-    result: Values = {}
+    result: Result = {}
     # No member has to be spared for a reload.
     if not (step.reloads and step.phase == BEFORE):
         result = yield from member.make(member.call("http_gate", options))
@@ -78,29 +80,29 @@ def gate(member: Member) -> Calls:
         return result
     if step.phase == BEFORE:
         return {**result, **(yield from find_passing(member, options))}
-    paths = member.context.run.facts[member.host].get(PASSING, ()) if step.phase == AFTER else ()
+    paths = member.context.run.listed(member.host, PASSING) if step.phase == AFTER else ()
     # The gate above has waited. All paths are asked, since one that fails weighs more than one that is unknown.
     at_once = {**options, "min_healthy_time": 0}
     again = yield from member.make(*(through_member(member, at_once, path) for path in paths))
     return again if again.get("failed") else result
 
 
-def through_member(member: Member, options: Values, path: str) -> Call:
-    """An application may answer with any document."""
+def through_member(member: Member, options: Json, path: str) -> Call:
+    """Asks an application's path through the member. It may answer with any document."""
     arguments = {name: value for name, value in options.items() if name not in ("through", "through_address")}
-    own = [each for each in options["members"] if each["name"] == member.host]
+    own = [each for each in t.cast(list[Json], options["members"]) if each["name"] == member.host]
     return member.call("http_gate", {**arguments, "members": own, "path": path, "dependencies_key": ""})
 
 
-def find_passing(member: Member, options: Values) -> Calls:
+def find_passing(member: Member, options: Json) -> Calls:
     once, paths = {**options, "phase": PREFLIGHT, "wait": False, "required": False}, []
     for entry in member.context.run.catalog.values():
         backend = entry["backend"]
         if backend and backend["through"] and not backend["maintenance"]:
             answer = GateAnswer((yield through_member(member, once, backend["through"])))
             if answer.failed:
-                return answer.values
-            if answer.passed:
+                return answer.result
+            if answer.verdict == PASS:
                 paths.append(backend["through"])
     return {"facts": {PASSING: paths}}
 
@@ -115,15 +117,15 @@ def drain(member: Member) -> Calls:
         return (yield from leave_load_balancer(member))
     if not shares_address(member):
         return {}
-    held = Answer((yield show_address(member)))
+    held = yield from ask(show_address(member))
     if held.is_error:
-        return held.values
+        return held.result
     # A host that has not answered may hold the address.
     return (yield from hand_over(member)) if held.lost or held.output.strip() else {}
 
 
-def leaving(member: Member) -> Values:
-    """The options of edge_handover for the requests that are open."""
+def leaving(member: Member) -> Json:
+    """Returns the options of edge_handover for the requests that are open."""
     return {
         "virtual_address": member.value("platform_vip"),
         "leaving": member.value("__edge_keepalive_seconds") + 3,
@@ -133,7 +135,7 @@ def leaving(member: Member) -> Values:
 
 
 def hand_over(member: Member) -> Calls:
-    """The others pass the packets of open connections on to this host, for as long as it may take to stop."""
+    """Hands the address over. The others pass open connections on to this host for as long as it may take to stop."""
     seconds = member.value("__edge_keepalive_seconds") + int(member.value("edge_stop_grace_seconds")) * 2 + 30
     expected = {"state": "expected", "virtual_address": member.value("platform_vip"), "timeout": seconds}
     expected["holder"] = member.value("__platform_ip")
@@ -157,15 +159,15 @@ def leave_load_balancer(member: Member) -> Calls:
 
 
 def undrain(member: Member) -> Calls:
-    """The address stays where it is. Without a switch, as after a reboot, this starts the containers."""
-    return member.make(member.call("journal", {"state": "repaired", "names": ["edge.handover"], "root": member.root}))
+    """Ends the drain, and leaves the address where it is. Without a switch, as after a reboot, it starts the edge."""
+    return member.make(Repair(root=member.root, names=["edge.handover"], dry=member.at.step.dry, secret=True))
 
 
 # New members and new routes
 
 
 def introduce_new(member: Member) -> Calls:
-    """The holder of the address tells only the members that it knows. A new one would take the address too."""
+    """Tells running members of new ones. The holder announces the address only to those, so others would take it."""
     step, run = member.at.step, member.context.run
     states = {host: run.staged(member.tier, host).get("state") for host in run.catalog[member.tier]["hosts"]}
     is_due = isinstance(step, steps.Migrate) and step.migrate == "expand" and NEW in states.values()
@@ -174,7 +176,7 @@ def introduce_new(member: Member) -> Calls:
     address = shlex.quote(f" {member.value('platform_vip')}/")
     command = LEARN_PEERS.format(root=shlex.quote(member.value("__edge_root")), address=address)
     running = [host for host, state in states.items() if state not in (None, NEW)]
-    result = yield from member.make(*(Call(command=command, host=host) for host in running))
+    result = yield from member.make(*(Command(command, host=host) for host in running))
     if result["silent"]:
         return {"failed": True, "msg": UNTOLD}
     return {**result, "changed": bool(running)}
@@ -185,17 +187,17 @@ def without_routes(member: Member) -> Calls:
     step = member.at.step
     assert isinstance(step, steps.Restage)
     file = f"{member.value('__edge_root')}/current/config/nginx/routes.json"
-    served = Answer((yield Call(command=shlex.join(["cat", file]), reads=True)))
+    served = yield from ask(Command(shlex.join(["cat", file]), reads=True))
     # Releases before format 3 do not have the file.
     if served.failed:
         return {}
     routes, present = member.value("__edge_routing")["routes"], json.loads(served.output)
     if any(route in present for name in step.unrouted for route in routes.get(name, ())):
         return {}
-    staged = Answer((yield member.context.tier_staging(member.tier, {"__edge_unrouted": list(step.unrouted)})))
+    staged = yield from ask(member.context.tier_staging(member.tier, {"__edge_unrouted": list(step.unrouted)}))
     if staged.failed:
-        return staged.values
-    return {"facts": {f"{step.prefix}_release": staged.values, "rollout_restaged": True}}
+        return staged.result
+    return {"facts": {f"{step.prefix}_release": staged.result, "rollout_restaged": True}}
 
 
 HOOKS: dict[str, Hook] = {

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a hook works with, and the hooks that are alike in all tiers."""
+"""Provides what a hook works with, and the hooks that are alike in all tiers."""
 
 from __future__ import annotations
 
@@ -7,17 +7,18 @@ import dataclasses
 import typing as t
 
 from ....module_utils._gate.contract import BEFORE
-from ..model import HostStep, Values
+from ..calls.requests import CONTROLLER, Asks, Call
+from ..model import HostStep, Json, Result
 from ..steps import calls, results, steps
-from ..steps.calls import CONTROLLER, Call
+from ..steps.context import settings_of
 
-# Gives calls, takes their answers, and returns the result of its step.
-Calls = t.Generator[Call, Values, Values]
+# Makes calls, and returns the result of its step.
+Calls = Asks[Result]
 
 
 @dataclasses.dataclass(frozen=True)
 class Member:
-    """The member that a step is about."""
+    """Describes the member that a step is about."""
 
     at: HostStep
     context: calls.Context
@@ -32,18 +33,18 @@ class Member:
 
     @property
     def root(self) -> str:
-        return str(self.context.variables["platform_root"])
+        return str(settings_of(self.context)["platform_root"])
 
     def value(self, name: str) -> t.Any:
-        """A variable as the tier's role has it."""
+        """Returns a variable as the tier's role has it."""
         return self.context.role_value(self.tier, name)
 
-    def options(self, file: str, module: str, **variables: t.Any) -> dict[str, t.Any]:
-        """The options that a task file of the tier's role gives to a module."""
+    def options(self, file: str, module: str, **variables: object) -> dict[str, t.Any]:
+        """Returns the options that a task file of the tier's role gives to a module."""
         return self.context.role_options(self.tier, file, module, variables)
 
-    def call(self, module: str, arguments: Values, host: str = "") -> Call:
-        """The arguments may have secrets."""
+    def call(self, module: str, arguments: Json, host: str = "") -> Call:
+        """Returns a call whose arguments may have secrets."""
         return Call(module, arguments, host=host, dry=self.at.step.dry, secret=True)
 
     def make(self, *made: Call) -> Calls:
@@ -54,7 +55,7 @@ Hook = t.Callable[[Member], Calls]
 
 
 def gate_options(member: Member, module: str) -> dict[str, t.Any]:
-    """Before a leader stops, its gate asks whether another member could take over."""
+    """Returns the gate's options. Before a leader stops, its gate asks whether another member could take over."""
     step = member.at.step
     hands_over = isinstance(step, steps.Asking) and step.phase == BEFORE
     own = member.options("gate", module, platform_gate_hand_over=hands_over)
@@ -62,7 +63,7 @@ def gate_options(member: Member, module: str) -> dict[str, t.Any]:
 
 
 def gate(module: str, on_controller: bool = False) -> Hook:
-    """Some clients of databases are installed only on the controller."""
+    """Returns a hook that asks a gate. Some clients of databases are installed only on the controller."""
 
     def ask(member: Member) -> Calls:
         return member.make(member.call(module, gate_options(member, module), CONTROLLER if on_controller else ""))

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from ..model import Values
+import dataclasses
+
+from ..calls.kinds import Drain, Undrain
 from ..steps import steps
 from .member import Calls, Hook, Member, configure, gate
 
@@ -10,23 +12,23 @@ from .member import Calls, Hook, Member, configure, gate
 DRAIN_SECONDS = 10
 
 
-def at_edges(member: Member, arguments: Values) -> Calls:
-    """An edge host that cannot be reached finds out by its own checks."""
-    run = member.context.run
-    arguments = {**arguments, "servers": [f"s3/{member.host}"], "root": member.root}
+def at_edges(member: Member, call: Drain | Undrain) -> Calls:
+    """Makes the call on each edge host. One that cannot be reached finds out by its own checks."""
+    run, dry = member.context.run, member.at.step.dry
     hosts = run.present("edge") if "edge" in run.catalog else []
-    return member.make(*(member.call("haproxy_server", arguments, host) for host in hosts))
+    return member.make(*(dataclasses.replace(call, host=host, dry=dry, secret=True) for host in hosts))
 
 
 def drain(member: Member) -> Calls:
-    return at_edges(member, {"state": "drained", "timeout": DRAIN_SECONDS, "why": f"a rollout of {member.host}"})
+    why = f"a rollout of {member.host}"
+    return at_edges(member, Drain(root=member.root, servers=[f"s3/{member.host}"], timeout=DRAIN_SECONDS, why=why))
 
 
 def undrain(member: Member) -> Calls:
-    """A member that is lost does not come up, and must not keep the rollout from its end."""
+    """Returns the member to service. A lost one does not come up, and must not keep the rollout from its end."""
     step = member.at.step
     is_hurried = isinstance(step, steps.Undrain) and step.hurried
-    return at_edges(member, {"state": "ready", "wait_up": False} if is_hurried else {"state": "ready"})
+    return at_edges(member, Undrain(root=member.root, servers=[f"s3/{member.host}"], wait_up=not is_hurried))
 
 
 HOOKS: dict[str, Hook] = {

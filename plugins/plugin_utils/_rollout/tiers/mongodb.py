@@ -11,7 +11,7 @@ def gate(member: Member) -> Calls:
 
 
 def drain(member: Member) -> Calls:
-    """Another member becomes the primary. There is nothing to undo later."""
+    """Makes another member the primary. There is nothing to undo later."""
     cluster = member.options("gate", "mongodb_gate")
     arguments = {name: cluster[name] for name in ("members", "ca_file", "key_file")}
     return member.make(member.call("mongodb_step_down", {**arguments, "member": member.host, "root": member.root}))

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from ....module_utils._release.model import NEW
 from ..._catalog.probes import is_new
-from ..calls.answers import Answer
+from ..calls.requests import CONTROLLER, ask
 from ..run.state import Run
-from ..steps.calls import CONTROLLER
 from .member import Calls, Hook, Member, configure, gate_options
 
 
 def gate(member: Member) -> Calls:
-    """A new MongoDB starts at the same time and new appliers later, so nobody follows the outbox yet."""
+    """Asks the gate. While MongoDB or the appliers are new, nobody follows the outbox yet, so that is not checked."""
     options = gate_options(member, "neo4j_gate")
     planned = member.context.run.plan["tiers"]
     if is_new(planned.get("mongodb", {})) or is_new(planned.get("applier", {})):
@@ -20,7 +19,7 @@ def gate(member: Member) -> Calls:
 
 
 def unconfigured(run: Run, tier: str) -> list[str]:
-    """The members that this rollout has started, and those that run and have never passed a final gate."""
+    """Returns the members that this rollout has started, and those that run and never passed a final gate."""
     found = []
     for host in run.catalog[tier]["hosts"]:
         staged = run.staged(tier, host)
@@ -30,7 +29,7 @@ def unconfigured(run: Run, tier: str) -> list[str]:
 
 
 def configure_new(member: Member) -> Calls:
-    """Each member of Community has its own users. One that lacks the applier's does not follow the outbox.
+    """Gives new members of Community their users. One that lacks the applier's does not follow the outbox.
 
     A failure is left to the gate, since this rollout may be what fixes the member.
     """
@@ -38,10 +37,10 @@ def configure_new(member: Member) -> Calls:
     if not hosts or member.value("neo4j_edition") != "community":
         return {}
     arguments = member.options("settle", "neo4j_settings", neo4j_members=member.context.addresses(hosts))
-    answer = Answer((yield member.call("neo4j_settings", arguments, CONTROLLER)))
+    answer = yield from ask(member.call("neo4j_settings", arguments, CONTROLLER))
     if answer.failed:
         return {"said": [f"{', '.join(hosts)}: not configured yet. {answer.message}"]}
-    return answer.values
+    return answer.result
 
 
 HOOKS: dict[str, Hook] = {

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from ....module_utils._gate.contract import FORCED
+from ..steps.context import settings_of
 from .member import Calls, Hook, Member, configure, gate
 
 
@@ -14,7 +15,7 @@ def drain(member: Member) -> Calls:
         "root": member.root,
         "pause_timeout": member.value("postgresql_pause_timeout"),
         "drain_timeout": member.value("postgresql_drain_timeout"),
-        "force": member.context.variables["rollout_policy"] == FORCED,
+        "force": settings_of(member.context)["rollout_policy"] == FORCED,
     }
     return member.make(member.call("postgresql_drain", arguments))
 
@@ -25,7 +26,7 @@ def undrain(member: Member) -> Calls:
 
 
 def configure_new(member: Member) -> Calls:
-    """A member that restarts needs its new logins, and takes some parameters from etcd instead of its release."""
+    """Applies what a member needs before it restarts: its new logins, and the parameters that it takes from etcd."""
     arguments = {
         "cluster": member.value("__postgresql_cluster"),
         "config": member.value("__postgresql_config")["shared"],

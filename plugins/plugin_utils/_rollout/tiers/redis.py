@@ -9,7 +9,7 @@ NOTICE_SECONDS = 2.7
 
 
 def drain(member: Member) -> Calls:
-    """Other members become the masters of the cache and of the queue. There is nothing to undo later."""
+    """Makes other members the masters of the cache and of the queue. There is nothing to undo later."""
     cluster = member.options("gate", "redis_gate")
     arguments = {
         "member": member.host,

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The hooks by tier."""
+"""Lists the hooks by tier."""
 
 from __future__ import annotations
 

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Lets Ansible's tasks drive a turn. Each task is a new process, so it gives the engine all earlier results again.
 
 Ansible has no `while`. So a host loops over the steps that follow if all goes well, and asks again after a failure.
-
-Private to this collection.
 """
 
 from __future__ import annotations
@@ -17,15 +13,15 @@ import typing as t
 
 from ....module_utils._base.tree import read_file
 from ..._base.inventory import run_directory
-from ..model import REVERT, HostStep, Turn, Values
+from ..model import REVERT, HostStep, Json, Turn
 from ..steps import steps
 from ..steps.steps import Step
 from .parallel import Turns
 from .release import Taker
 
 
-def remaining(turn: Turn, host: str, results: t.Sequence[Values]) -> t.Iterator[HostStep]:
-    """The tasks after those that have had ``results``, if each of them succeeds."""
+def remaining(turn: Turn, host: str, results: t.Sequence[Json]) -> t.Iterator[HostStep]:
+    """Yields the steps after those that have had ``results``, if each of them succeeds."""
     engine, position = Taker(turn, host).take(), 0
     # pylint: disable-next=stop-iteration-return
     at: HostStep | None = next(engine)
@@ -40,7 +36,7 @@ def remaining(turn: Turn, host: str, results: t.Sequence[Values]) -> t.Iterator[
 
 
 def file_of(step: Step) -> str:
-    """The task file of the role rollout that takes a step."""
+    """Returns the task file of the role rollout that takes a step."""
     if isinstance(step, steps.MeasuredCanary) and step.hook:
         return "canary.yml"
     if isinstance(step, steps.Work):
@@ -51,8 +47,8 @@ def file_of(step: Step) -> str:
     return "step.yml" if isinstance(step, (steps.Begin, steps.Switch)) else "call.yml"
 
 
-def item_of(step: Step, who: str) -> dict[str, t.Any]:
-    """The variable `rollout_do`. Its `title` is that of its task and of its event in AWX."""
+def item_of(step: Step, who: str) -> dict[str, object]:
+    """Returns the variable `rollout_do`. Its `title` is that of its task and of its event in AWX."""
     name = step.name
     if isinstance(step, steps.Gate) and name == steps.Gate.name:
         name = step.step or f"gate {step.phase}"
@@ -62,9 +58,9 @@ def item_of(step: Step, who: str) -> dict[str, t.Any]:
     return found
 
 
-def items_of(turn: Turn, host: str, results: t.Sequence[Values], who: str, shared: bool) -> list[Values]:
-    """The steps of a ``shared`` round name no tier: Ansible runs an include once only for hosts with equal items."""
-    found: list[Values] = []
+def items_of(turn: Turn, host: str, results: t.Sequence[Json], who: str, shared: bool) -> list[Json]:
+    """Returns the steps to loop over. ``shared`` ones name no tier: Ansible shares an include only for equal items."""
+    found: list[Json] = []
     for position, at in enumerate(remaining(turn, host, results), len(results)):
         item = item_of(at.step, f"{turn.who}, rollback" if at.turn.way == REVERT else turn.who if results else who)
         if shared and not results and item["tier"]:
@@ -73,8 +69,8 @@ def items_of(turn: Turn, host: str, results: t.Sequence[Values], who: str, share
     return found
 
 
-def round_of(together: Turns) -> Values:
-    """``turns`` has each host's own."""
+def round_of(together: Turns) -> Json:
+    """Returns turns that run at the same time as JSON. `turns` has each host's own."""
     own = {}
     for turn in together:
         own.update(dict.fromkeys(turn.hosts, turn.as_dict()))
@@ -82,15 +78,15 @@ def round_of(together: Turns) -> Values:
 
 
 def path_of(host: str) -> str:
-    """The file with the results of the host's turn."""
+    """Returns the file with the results of the host's turn."""
     return os.path.join(run_directory(), f"turn-{hashlib.sha256(host.encode()).hexdigest()[:16]}.json")
 
 
-def results_of(host: str) -> list[Values]:
+def results_of(host: str) -> list[Json]:
     return list(json.loads(read_file(path_of(host)) or b"[]"))
 
 
-def set_results(host: str, results: t.Sequence[Values]) -> None:
+def set_results(host: str, results: t.Sequence[Json]) -> None:
     with open(f"{path_of(host)}.new", "w", encoding="utf-8") as stream:
         json.dump(results, stream, default=str)
     os.replace(stream.name, path_of(host))

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Moves each migration in front of the applications that need it. Pure.
-
-Private to this collection.
-"""
+"""Moves each migration in front of the applications that need it. Pure."""
 
 from __future__ import annotations
 
@@ -20,7 +15,7 @@ def is_expansion(turn: Turn) -> bool:
 
 
 def may_precede(run: Run, tier: str, other: str) -> bool:
-    """Whether the migration of a tier may come before all turns of an application that is ahead of it."""
+    """Tells whether the migration of a tier may come before all turns of an application that is ahead of it."""
     stated = run.record.orders
     # The migration may call it.
     must_start = other in run.catalog[tier]["uses"] and bool(run.plan["tiers"][other]["new"])

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a turn ends, and what follows from a failure. Decisions read flags, verdicts, codes and subjects. Messages are only passed on to people.
-
-Private to this collection.
-"""
+"""Decides how a turn ends, from flags, verdicts, codes and subjects. Messages are only passed on to people."""
 
 from __future__ import annotations
 
@@ -13,7 +8,7 @@ import typing as t
 
 from ....module_utils._gate.contract import FAIL, UNKNOWN
 from .. import model
-from ..model import Turn, Values
+from ..model import Json, Outcome, Result, Turn
 from ..run import state
 from ..run.state import DONE, FAILED, LOST, UNCLEAR
 from ..steps import steps
@@ -24,12 +19,13 @@ CAUSE = "the cause"
 
 
 class Failure(t.NamedTuple):
-    """``result`` is that of the task that failed, ``switched`` that of the member's switch, if it came that far. ``silent`` are other hosts of the tier
-    that cannot be reached.
+    """Describes a failed step by its ``result``. ``switched`` is that of the member's switch, if it came that far.
+
+    ``silent`` are other hosts of the tier that cannot be reached.
     """
 
-    result: Values
-    switched: Values = {}
+    result: Json
+    switched: Result = {}
     unreachable: bool = False
     lock_lost: bool = False
     silent: t.Sequence[str] = ()
@@ -37,17 +33,18 @@ class Failure(t.NamedTuple):
     is_live: bool = False
 
     @property
-    def answers(self) -> list[Values]:
-        """A task in a loop has an answer for each item."""
-        return [each for each in self.result.get("results") or () if each.get("failed")] or [self.result]
+    def answers(self) -> list[Result]:
+        """Returns the failed answers. A task in a loop has one for each item."""
+        result = t.cast(Result, self.result)
+        return [each for each in result.get("results") or () if each.get("failed")] or [result]
 
     @property
     def cause(self) -> str:
         return "; ".join(str(each.get("msg") or "no reason is known") for each in self.answers)
 
     @property
-    def reasons(self) -> list[Values]:
-        """The findings of a gate."""
+    def reasons(self) -> list[Json]:
+        """Returns the findings of a gate."""
         found = [reason for answer in self.answers for reason in answer.get("reasons") or ()]
         return [reason for reason in found if isinstance(reason, t.Mapping)]
 
@@ -58,16 +55,16 @@ class Failure(t.NamedTuple):
 
 @dataclasses.dataclass(frozen=True)
 class Decision:
-    """The turn's ``outcome``, if it has one, and the next actions in their order: the steps ``diagnose`` and ``undrain``, then the turn's revert."""
+    """Holds the turn's ``outcome``, if it has one, and what follows: ``diagnose``, ``undrain``, then the revert."""
 
-    outcome: str = ""
+    outcome: Outcome | t.Literal[""] = ""
     problems: t.Sequence[str] = ()
     diagnose: t.Sequence[Step] = ()
     undrain: t.Sequence[Step] = ()
     revert: bool = False
 
 
-def after_success(turn: Turn, host: str, earlier: t.Mapping[str, Values]) -> Decision:
+def after_success(turn: Turn, host: str, earlier: t.Mapping[str, Result]) -> Decision:
     if turn.kind in (model.CHORE, model.DRY_RUN):
         return Decision(problems=[turn.says] if turn.says else [])
     if turn.kind in (model.CLUSTER, model.MIGRATION):
@@ -82,7 +79,7 @@ def after_success(turn: Turn, host: str, earlier: t.Mapping[str, Values]) -> Dec
 
 
 def suspects(turn: Turn, host: str, failure: Failure) -> list[str]:
-    """Hosts to check after a failure: a gate that fails because another member has died says nothing against the release."""
+    """Returns the hosts to check after a failure. A gate that fails for a dead peer does not blame the release."""
     # A release that did not start has a fault of its own.
     is_start = turn.kind in (model.START, model.RESTART)
     clear = failure.unreachable or turn.goes_back or failure.switched.get("failed") or is_start
@@ -90,8 +87,9 @@ def suspects(turn: Turn, host: str, failure: Failure) -> list[str]:
 
 
 def other_turn_failed(turn: Turn, host: str, failure: Failure) -> Decision:
-    """release.py decides for a member's turn."""
+    """Decides what a failure means, for all turns but a member's. release.py decides for those."""
     kind, tier = turn.kind, turn.tier
+    outcome: Outcome
     if kind == model.START:
         # Without the lock nothing was tried. What a killed run left may never get healthy: then the release before it comes back.
         outcome, member = UNCLEAR if failure.lock_lost else LOST if failure.unreachable else FAILED, turn.members[host]
@@ -124,8 +122,8 @@ def diagnoses(turn: Turn) -> list[Step]:
     return [steps.Diagnose(tier=tier) for tier in turn.tiers]
 
 
-def timed(turn: Turn, begin: float, end: float) -> list[dict[str, t.Any]]:
-    """What the probe's report needs of a turn: when it was, its tiers, and those whose outage the plan announced."""
+def timed(turn: Turn, begin: float, end: float) -> list[Json]:
+    """Returns what the probe's report needs of a turn: its time, its tiers, and those with an announced outage."""
     if turn.kind == model.DRY_RUN:
         return []
     return [{"begin": begin, "end": end, "tiers": turn.tiers, "unavailable": list(turn.unavailable)}]

@@ -1,12 +1,8 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Which members of different tiers are updated at the same time. Pure.
+"""Decides which members of different tiers are updated at the same time. Pure.
 
 Ansible runs a task on all hosts of a play before it begins the next. So turns can share their time only if they have
 the same steps, on different hosts. New tiers need no task files and serve nobody yet, so they may share a host.
-
-Private to this collection.
 """
 
 from __future__ import annotations
@@ -24,10 +20,10 @@ Turns = list[Turn]
 
 
 def independent(entries: t.Iterable[Entry], new: t.Container[str] = ()) -> list[list[str]]:
-    """The tiers in their order, in groups that need no order among them. No member of a ``new`` tier runs yet."""
+    """Groups the tiers, in their order, so that a group needs no order. No member of a ``new`` tier runs yet."""
 
     def is_new_store(entry: Entry) -> bool:
-        """The order of the collection's own stores is that of their updates. A user's tier may need its place."""
+        """Tells whether it is a new store of the collection. Their order is for updates. A user's tier may need it."""
         return entry["name"] in new and entry["kind"] == "data" and entry["role"].startswith(f"{COLLECTION}.")
 
     def is_ordered(entry: Entry, other: Entry) -> bool:
@@ -48,7 +44,7 @@ def independent(entries: t.Iterable[Entry], new: t.Container[str] = ()) -> list[
 
 
 def started_together(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turns]:
-    """The turns of independent new tiers. They start and are checked in one round, and migrate one at a time."""
+    """Orders the turns of independent new tiers. They start and are checked together, and migrate one at a time."""
     before: list[Turns] = []
     shared: Turns = []
     after: list[Turns] = []
@@ -64,12 +60,12 @@ def started_together(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turns]:
 
 
 def may_share(turn: Turn) -> bool:
-    """The old release keeps serving in such a turn. A canary is alone: a bad one must not wait for anybody's task."""
+    """Tells whether the old release keeps serving in the turn. A canary is alone, so that a bad one never waits."""
     return turn.replaces and all(step.step != "canary" for step in turn.steps)
 
 
 def anonymous(steps: t.Iterable[Step]) -> list[Step]:
-    """Without what differs between two tiers with one role."""
+    """Returns the steps without what differs between two tiers with one role."""
     return [dataclasses.replace(step, tier="", prefix="") for step in steps]
 
 
@@ -77,7 +73,7 @@ def fits(turn: Turn, other: Turn) -> bool:
     return anonymous(turn.steps) == anonymous(other.steps) and not set(turn.hosts) & set(other.hosts)
 
 
-def next_round(queues: t.Sequence[list[Turn]]) -> Turns:
+def next_together(queues: t.Sequence[list[Turn]]) -> Turns:
     """Takes its turns from the queues. What has to be alone comes as early as it can."""
     for queue in queues:
         if not may_share(queue[0]):
@@ -90,11 +86,11 @@ def next_round(queues: t.Sequence[list[Turn]]) -> Turns:
 
 
 def interleaved(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turns]:
-    """The turns of independent tiers. Each tier keeps the order of its own."""
+    """Returns the turns of independent tiers. Each tier keeps the order of its own."""
     queues = [list(turns) for turns in tiers]
     if sum(any(map(may_share, queue)) for queue in queues) < 2:
         return [[turn] for turn in itertools.chain(*queues)]
     found = []
     while queues := [queue for queue in queues if queue]:
-        found.append(next_round(queues))
+        found.append(next_together(queues))
     return found

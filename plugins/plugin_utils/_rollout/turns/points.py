@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""When a rollout makes a recovery point, and what it asks of the backup host. Pure.
-
-Private to this collection.
-"""
+"""Decides when a rollout makes a recovery point, and what it asks of the backup host. Pure."""
 
 from __future__ import annotations
 
@@ -20,7 +15,7 @@ from ..._backup.sharing import in_words
 from ..calls.answers import ProgramAnswer
 from ..desired import intent
 from ..desired.adoption import images_of
-from ..model import CHORE, Turn, Values
+from ..model import CHORE, Turn
 from ..run.state import Run
 from ..steps.steps import Lock, RecoveryPoint
 from .migrations import is_expansion
@@ -47,7 +42,7 @@ def migrating_members(run: Run, tier: str) -> list[str]:
 
 
 def may_migrate(run: Run, name: str) -> bool:
-    """Any other image may migrate when it starts."""
+    """Tells whether the release has a command that migrates, or another image, which may migrate when it starts."""
     has_command = bool({"migrate", "after_deploy"} & set(run.catalog[name]["hooks"]))
     app = run.desired.apps.get(name)
     for host in migrating_members(run, name):
@@ -73,7 +68,7 @@ def sets_of(run: Run, apps: t.Iterable[str]) -> dict[str, str]:
 
 def before_rollout(run: Run, app: str) -> Point:
     """Returns the controller's part of the point that this run makes for an application."""
-    group, name = run.record.sharing[app], run.record.rollout.get("run", "")
+    group, name = run.record.sharing[app], run.rollout.get("run", "")
     attempts = [run.desired.apps[each].attempt for each in group["apps"] if each in run.desired.apps]
     point = Point(name=name, apps=group["apps"], data=group["data"], sets=sets_of(run, group["apps"]), coming={})
     if attempts:
@@ -89,11 +84,11 @@ def attempting(run: Run) -> set[str]:
     return {app for app in due if may_migrate(run, app) and sets_of(run, run.record.sharing[app]["apps"])}
 
 
-def with_points(run: Run, rounds: t.Iterable[Turns]) -> list[Turns]:
-    """Applications that share data get one point, before the first of them may migrate."""
+def with_points(run: Run, planned: t.Iterable[Turns]) -> list[Turns]:
+    """Adds the recovery points. Applications that share data get one, before the first of them may migrate."""
     due = attempting(run)
     found = []
-    for together in rounds:
+    for together in planned:
         kept = []
         for turn in together:
             point = [LOCK, RecoveryPoint(tier=turn.tier)] if turn.tier in due else []
@@ -107,34 +102,23 @@ def with_points(run: Run, rounds: t.Iterable[Turns]) -> list[Turns]:
     return found
 
 
-def command(do: str, **request: t.Any) -> str:
+def command(do: str, **request: object) -> str:
     return shlex.join(["platform-backup", "point", f"--request={json.dumps({'do': do, **request})}"])
 
 
-def answer_in(result: Values) -> Values:
-    """What a program on the backup host has printed, or the `problem`. Over SSH, its errors are part of its output."""
-    if result.get("lost"):
-        return {"problem": "the backup host cannot be reached"}
-    last = (result.get("stdout", "").strip() or result.get("msg", "").strip()).rpartition("\n")[2]
-    try:
-        return dict(json.loads(last))
-    except ValueError:
-        # The shell does not find the program, or the program does not know the command.
-        is_old = last.endswith("not found") or ProgramAnswer(result).lacks_command
-        return {"problem": "the backup host needs a run of site.yml first" if is_old else last or "it gave no answer"}
+def fault_of(answer: ProgramAnswer | None) -> str:
+    """Returns why no point was made. ``answer`` is None without a backup host."""
+    if answer is None:
+        return "the inventory has no group backup"
+    point, problem = answer.point, answer.printed.get("problem")
+    return problem or "; ".join(point["problems"]) or ("" if point["data"] else "they have no backups")
 
 
-def fault_of(result: Values | None) -> str:
-    """Returns why no point was made. ``result`` is None without a backup host."""
-    point: Values = {"problem": "the inventory has no group backup"} if result is None else answer_in(result)
-    return point.get("problem") or "; ".join(point["problems"]) or ("" if point["data"] else "they have no backups")
-
-
-def note(app: str, result: Values | None) -> str:
-    """No failure stops the rollout."""
-    if cause := fault_of(result):
+def note(app: str, answer: ProgramAnswer | None) -> str:
+    """Returns the line about the point. No failure stops the rollout."""
+    if (cause := fault_of(answer)) or answer is None:
         return f"Warning: {app} has no recovery point, so a rollback cannot bring back its data: {cause.rstrip('.')}."
-    point = answer_in(result or {})
+    point = answer.point
     made = f"{app}: recovery point {point['name']} of {in_words(point['data'])}"
     if len(point["data"]) > 1 and (loose := [tier for tier in point.get("loose", ()) if tier in point["data"]]):
         cause = "; ".join(point["notes"]) or "the copy has taken longer than backup_max_pause"

@@ -1,12 +1,8 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The release of one member, and what happens if it fails. Pure.
+"""Releases one member, and decides what happens if that fails. Pure.
 
 `member_steps` has the order of the steps. `Taker` gives them out one at a time, takes each result, and decides what
 follows. engine.py goes through all turns of a rollout.
-
-Private to this collection.
 """
 
 from __future__ import annotations
@@ -17,7 +13,8 @@ import typing as t
 from ....module_utils._gate.contract import AFTER, BEFORE
 from ....module_utils._release.model import RELOAD
 from ..._apps.tier import ROLE
-from ..model import BACK, FORWARD, MEMBER, OLDER, REVERT, Entry, HostStep, Staged, Turn, Values
+from ..calls.answers import Answer
+from ..model import BACK, FORWARD, MEMBER, OLDER, REVERT, Entry, HostStep, Json, Outcome, Result, Staged, Turn
 from ..planning.members import host_of
 from ..run.state import FAILED, LOST, UNCLEAR
 from ..steps import steps
@@ -31,30 +28,41 @@ PEERS, LOCAL = "peers", "local"
 CALLED = (steps.Gate, steps.Drain, steps.Undrain, steps.Migrate)
 
 Kind = t.TypeVar("Kind", bound=Step)
+P = t.ParamSpec("P")
 Returned = t.TypeVar("Returned")
-# Gives tasks, and takes their results. One that has failed has the key `failed`.
-Tasks = t.Generator[HostStep, Values, Returned]
+# Yields steps, and is sent their results. Those of Ansible's tasks come from a file.
+Steps = t.Generator[HostStep, Json, Returned]
 
 
-def step(kind: type[Kind], entry: Entry, shown: str = "", **fields: t.Any) -> Kind:
-    return kind(tier=entry["name"], role=entry["role"], prefix=entry["prefix"], step=shown, **fields)
+class After(t.TypedDict):
+    phase: str
+    since: str
+    reloads: bool
 
 
-def hook(kind: type[Step], entry: Entry, shown: str = "", **fields: t.Any) -> list[Step]:
-    """The step, or nothing if the tier does not have its hook."""
-    if kind.name not in entry["hooks"]:
-        return []
-    return [step(kind, entry, shown, hook=file_of(kind, entry), **fields)]
+def step(kind: t.Callable[P, Kind], entry: Entry, shown: str = "", *none: P.args, **fields: P.kwargs) -> Kind:
+    """Returns a step for a tier. ``fields`` are those of its ``kind``."""
+    fields.update(tier=entry["name"], role=entry["role"], prefix=entry["prefix"], step=shown)
+    return kind(*none, **fields)
+
+
+def hook(kind: t.Callable[P, Step], entry: Entry, shown: str = "", *none: P.args, **fields: P.kwargs) -> list[Step]:
+    """Returns the step, or nothing if the tier does not have its hook."""
+    return as_hook(step(kind, entry, shown, *none, **fields), entry)
+
+
+def as_hook(made: Step, entry: Entry) -> list[Step]:
+    return [dataclasses.replace(made, hook=file_of(type(made), entry))] if made.name in entry["hooks"] else []
 
 
 def file_of(kind: type[Step], entry: Entry) -> str:
-    """The task file that takes a step. Empty if the engine makes the calls."""
+    """Returns the task file that takes a step. Empty if the engine makes the calls."""
     is_called = kind.name in entry["calls"] or (entry["role"] == ROLE and issubclass(kind, CALLED))
     return "" if is_called else kind.name
 
 
 def switch(entry: Entry, way: str, shown: str = "") -> Step:
-    """A tier that runs on no host has hooks for this and for `retire`."""
+    """Returns the step that starts a release. A tier that runs on no host has hooks for this and for `retire`."""
     state, file = "reverted" if way == REVERT else "active", "switch" if entry["remote"] else ""
     return step(steps.Switch, entry, shown, hook=file, state=state, recorded=way != FORWARD)
 
@@ -64,9 +72,9 @@ def retire(entry: Entry) -> Step:
 
 
 def member_steps(entry: Entry, staged: Staged, way: str, together: bool = False, canary: str = "") -> list[Step]:
-    """``canary`` is PEERS, LOCAL or empty. Members that restart ``together`` have nobody to hand their load to."""
+    """Returns a member's steps. ``canary`` is PEERS, LOCAL or empty. Those that restart ``together`` do not drain."""
     reloads = staged["state"] == RELOAD
-    after = {"phase": AFTER, "since": "switch" if entry["gate"]["not_before"] else "", "reloads": reloads}
+    after = After(phase=AFTER, since="switch" if entry["gate"]["not_before"] else "", reloads=reloads)
     lock, start = steps.Lock(), switch(entry, way, "switch")
     gate = hook(steps.Gate, entry, "gate after", **after) if not reloads or entry["update"]["check_reload"] else []
     drain, undrain = hook(steps.Drain, entry, "drain", **after), hook(steps.Undrain, entry, "undrain")
@@ -117,15 +125,15 @@ class Taker:
 
     def __init__(self, turn: Turn, host: str) -> None:
         self.turn, self.host = turn, host
-        self.earlier: dict[str, Values] = {}
+        self.earlier: dict[str, Result] = {}
 
-    def do(self, step: Step) -> Tasks[Values]:
-        result = yield HostStep(self.turn, self.host, step, dict(self.earlier))
+    def do(self, step: Step) -> Steps[Result]:
+        result = Answer((yield HostStep(self.turn, self.host, step, dict(self.earlier)))).result
         self.earlier[step.name] = result
         return result
 
-    def take(self) -> Tasks[None]:
-        """The steps in their order, up to the first one that fails."""
+    def take(self) -> Steps[None]:
+        """Yields the steps in their order, up to the first one that fails."""
         planned = list(self.turn.steps)
         if not planned or not isinstance(planned[0], steps.Begin):
             planned.insert(0, steps.Begin())
@@ -137,7 +145,7 @@ class Taker:
         yield from self.end(outcome.after_success(self.turn, self.host, self.earlier))
         yield from self.clean_up()
 
-    def recover(self, failed: Step, result: Values) -> Tasks[None]:
+    def recover(self, failed: Step, result: Result) -> Steps[None]:
         """Decides what a failure means, leaves nothing drained, and reverts the member if its release is bad."""
         switched = self.earlier.get(steps.Switch.name, {})
         is_live = steps.Retire.name in self.earlier and not isinstance(failed, steps.Retire)
@@ -173,22 +181,22 @@ class Taker:
         else:
             yield from self.clean_up()
 
-    def end(self, decision: Decision) -> Tasks[None]:
+    def end(self, decision: Decision) -> Steps[None]:
         yield from self.do(steps.End(outcome=decision.outcome, problems=list(decision.problems)))
 
-    def clean_up(self) -> Tasks[None]:
-        """What follows however the turn has ended."""
+    def clean_up(self) -> Steps[None]:
+        """Yields the steps that follow however the turn has ended."""
         for step in self.turn.always:
             result = yield from self.do(step)
             if result.get("failed"):
                 yield from self.report(f"{self.turn.who}, {step.name}", result)
 
-    def report(self, what: str, result: Values) -> Tasks[None]:
+    def report(self, what: str, result: Result) -> Steps[None]:
         yield from self.do(steps.Report(problems=[f"{what}: {Failure(result).cause}"]))
 
 
 def after_failure(turn: Turn, host: str, failure: Failure) -> Decision:
-    """Only a failure that speaks against the release leads to a rollback."""
+    """Decides how a failed turn ends. Only a failure that speaks against the release leads to a rollback."""
     if turn.kind != MEMBER:
         return outcome.other_turn_failed(turn, host, failure)
     who, member, reverts = f"{turn.tier} on {host}", turn.members[host], turn.way == REVERT
@@ -197,7 +205,7 @@ def after_failure(turn: Turn, host: str, failure: Failure) -> Decision:
     blamed = any(host_of(each) in turn.seen and each.get("code") not in turn.unrelated for each in failure.reasons)
     untouched = not (failure.switched or reverts or blamed)
     if failure.unreachable or failure.silent:
-        ended = LOST
+        ended: Outcome = LOST
     # Once the old release has stopped, only the undrain can fail. A member that is being reverted has failed before.
     elif untouched or failure.is_live or (failure.inconclusive and not reverts):
         ended = UNCLEAR

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The turns that bring members in line with the record: rebuilding derived data, starting, and stopping. Pure.
-
-Private to this collection.
-"""
+"""Makes the turns that bring members in line with the record: rebuilding derived data, starting, and stopping. Pure."""
 
 from __future__ import annotations
 
@@ -20,8 +15,8 @@ from ..steps.steps import Step
 from . import release
 
 
-def turn(tier: str, ending: str, hosts: t.Iterable[str], taken: t.Sequence[Step], **more: t.Any) -> Turn:
-    return Turn(RESTART, tier, list(hosts), [steps.Lock(), *taken], subject=tier + ending, **more)
+def turn(tier: str, ending: str, hosts: t.Iterable[str], taken: list[Step], always: t.Sequence[Step] = ()) -> Turn:
+    return Turn(RESTART, tier, list(hosts), [steps.Lock(), *taken], subject=tier + ending, always=always)
 
 
 def member_of(run: Run, name: str, host: str) -> Member:
@@ -29,7 +24,7 @@ def member_of(run: Run, name: str, host: str) -> Member:
 
 
 def waits_for_rebuild(run: Run, name: str, host: str) -> bool:
-    """Whether a member fills derived data that are stale. It would never get healthy on them."""
+    """Tells whether a member fills derived data that are stale. It would never get healthy on them."""
     tier = run.catalog[name]["part_of"]
     return bool(tier) and host in run.desired.stale.get(tier, ())
 
@@ -81,14 +76,14 @@ def releases_to_start(run: Run, name: str) -> dict[str, str]:
     chosen = set_to_start(run, name, app) if app else None
     found = {}
     for host in run.present(name) if chosen else ():
-        wanted = t.cast(ReleaseSet, chosen).releases.get(host, "")
+        wanted = chosen.releases.get(host, "") if chosen else ""
         if wanted in member_of(run, name, host).stored and not waits_for_rebuild(run, name, host):
             found[host] = wanted
     return found
 
 
 def has_to_start(run: Run, operation: Operation, name: str, host: str) -> bool:
-    """A member that the operation has not stopped is left alone, unless it may remember the data from before."""
+    """Tells whether to start a member. One that was not stopped is left alone, unless it may remember the old data."""
     member = member_of(run, name, host)
     is_fenced = bool(reconcile.fenced_releases(run.desired.apps[name], host, member))
     if name not in operation.apps:
@@ -97,7 +92,7 @@ def has_to_start(run: Run, operation: Operation, name: str, host: str) -> bool:
 
 
 def on_hosts(entry: Entry, operation: Operation, hosts: t.Sequence[str]) -> list[Turn]:
-    """Stopped members start together. Those that serve restart one at a time."""
+    """Returns the turns that start an application: stopped members together, and those that serve one at a time."""
     name, found = entry["name"], []
     if operation.replaced and operation.kind == RESTORE and "after_restore" in entry["hooks"] and hosts:
         # As a step that always follows, its failure is reported and keeps nothing stopped.
@@ -109,9 +104,8 @@ def on_hosts(entry: Entry, operation: Operation, hosts: t.Sequence[str]) -> list
     gate = release.hook(steps.Gate, entry, "gate restarted", phase=AFTER, once=not is_serving)
     # A killed rollout may have left containers in the other slot.
     taken = [switch, *gate, release.retire(entry)]
-    for together in [[host] for host in hosts] if is_serving else [hosts] * bool(hosts):
-        found.append(turn(name, RESTARTED, together, taken))
-    return found
+    groups = [[host] for host in hosts] if is_serving else [hosts]
+    return found + [turn(name, RESTARTED, together, taken) for together in groups if together]
 
 
 def in_cluster(entry: Entry, operation: Operation, host: str) -> list[Turn]:

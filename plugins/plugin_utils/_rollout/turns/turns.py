@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The turns of a rollout, of its dry run and of its rollback, in their order.
-
-Private to this collection.
-"""
+"""Makes the turns of a rollout, of its dry run and of its rollback, in their order."""
 
 from __future__ import annotations
 
@@ -27,9 +22,9 @@ from .release import hook
 Members = t.Mapping[str, Staged]
 
 
-def turn(kind: str, tier: str, hosts: t.Iterable[str], taken: t.Sequence[Step], **more: t.Any) -> Turn:
+def turn(kind: str, tier: str, hosts: t.Iterable[str], taken: t.Sequence[Step], way: str = FORWARD) -> Turn:
     ends = [dataclasses.replace(step, state="expired") for step in taken if isinstance(step, steps.Silence)]
-    return Turn(kind, tier, list(hosts), taken, **{"subject": tier, "always": ends, **more})
+    return Turn(kind, tier, list(hosts), taken, subject=tier, way=way, always=ends)
 
 
 def chore(tier: str, host: str, taken: t.Sequence[Step], way: str = FORWARD) -> list[Turn]:
@@ -43,30 +38,30 @@ def backups(state: str, entries: t.Iterable[Entry], hurried: bool = False) -> li
 
 
 def member_turn(run: Run, tier: str, staged: Members, taken: list[Step], way: str, seen: t.Sequence[str]) -> Turn:
-    """The members in `staged` go to their releases. `seen` are the members that this run has given theirs before."""
+    """Returns the turn that gives the ``staged`` members their releases. This run has updated the ``seen`` before."""
     entry, planned, first = run.catalog[tier], run.plan["tiers"][tier], next(iter(staged.values()))
     members = {}
     for host, told in staged.items():
         members[host] = Target(told["release"], told.get("current") or "", planned["members"][host]["stays"])
-    about = {
-        "members": members,
-        "prefix": entry["prefix"],
-        "peers": run.present(tier),
-        "unrelated": [rule["code"] for rule in entry["gate"]["findings"] if rule["unrelated"]],
-        "unavailable": [tier] if planned["unavailable"] and first["state"] != RELOAD else [],
-    }
     undrain = hook(steps.Undrain, entry, hurried=True, unchecked=True)
+    found = dataclasses.replace(
+        turn(MEMBER, tier, staged, taken, way),
+        members=members,
+        prefix=entry["prefix"],
+        peers=run.present(tier),
+        seen=list(seen),
+        unrelated=[rule["code"] for rule in entry["gate"]["findings"] if rule["unrelated"]],
+        unavailable=[tier] if planned["unavailable"] and first["state"] != RELOAD else [],
+    )
+    # It keeps `always`, and so ends what the failed turn has begun.
     back = release.member_steps(entry, first, REVERT)
-    revert = turn(MEMBER, tier, staged, back, **about, way=REVERT, seen=[*seen, *staged], undrain=undrain)
+    revert = dataclasses.replace(found, steps=back, way=REVERT, seen=[*seen, *staged], undrain=undrain)
     if any(isinstance(step, steps.LocalCanary) for step in taken):
         undrain = hook(steps.Undrain, entry, hurried=True, unchecked=True, old_only=True)
-    found = turn(MEMBER, tier, staged, taken, **about, way=way, seen=list(seen), undrain=undrain)
-    # It ends what the failed turn has begun.
-    revert = dataclasses.replace(revert, always=found.always)
     replaces = bool(first.get("starts_first")) and first["state"] != RELOAD
     if replaces and entry["role"] == ROLE and steps.Drain.name in entry["hooks"]:
         found = dataclasses.replace(found, withdraw=[release.step(steps.Drain, entry, unchecked=True)])
-    return dataclasses.replace(found, replaces=replaces, revert=None if way == BACK else revert)
+    return dataclasses.replace(found, undrain=undrain, replaces=replaces, revert=None if way == BACK else revert)
 
 
 def canary_of(planned: PlannedTier, host: str) -> str:
@@ -76,12 +71,12 @@ def canary_of(planned: PlannedTier, host: str) -> str:
 
 
 def is_down(planned: PlannedTier) -> bool:
-    """Whether the only member serves nobody. A gate before its change would wait for what only that can repair."""
+    """Tells whether the only member serves nobody. A gate before its change would wait for what only that fixes."""
     return [member.get("broken") for member in planned["members"].values()] == [True]
 
 
 def has_unwatched(run: Run, tier: str, rolled: t.Container[str]) -> bool:
-    """Whether a cluster relies on a member that has started, in this run or a killed one, with no gate after it."""
+    """Tells whether a cluster relies on a member that this run or a killed one has started, with no gate after it."""
     others = [run.staged(tier, host) for host in run.catalog[tier]["hosts"] if host not in rolled]
     is_cluster = run.catalog[tier]["kind"] != "application"
     return is_cluster and any(staged.get("state") == NEW or is_unchecked(staged) for staged in others)
@@ -98,7 +93,7 @@ def with_lasting_gate(taken: t.Sequence[Step]) -> list[Step]:
 
 
 def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool) -> list[Turn]:
-    """One turn a member, or one for all that go together and have equal steps."""
+    """Returns one turn a member, or one for all that go together and have equal steps."""
     entry, planned = run.catalog[tier], run.plan["tiers"][tier]
     groups: list[tuple[list[Step], dict[str, Staged]]] = []
     for host, told in staged.items():
@@ -125,24 +120,25 @@ def last_good(staged: Staged) -> str:
 
 
 def is_unchecked(staged: Staged) -> bool:
-    """A killed run may have left a member with a release that no final gate has checked."""
+    """Tells whether a killed run has left a member with a release that no final gate has checked."""
     return bool(staged.get("current")) and last_good(staged) != staged["current"]
 
 
-def migration(run: Run, entry: Entry, phase: str, **fields: t.Any) -> list[Step]:
-    """An application's rollback runs only the phase plan, so it leaves the data as they are."""
+def migration(run: Run, entry: Entry, phase: str, vital: bool = False, unchecked: bool = False) -> list[Step]:
+    """Returns the step for a phase. An application's rollback runs only `plan`, so it leaves the data as they are."""
+    hooked = hook(steps.Migrate, entry, migrate=phase, vital=vital, unchecked=unchecked)
     if entry["role"] != ROLE and not entry["remote"]:
-        return hook(steps.Migrate, entry, migrate=phase, **fields)
+        return hooked
     if phase == "expand":
-        return [] if run.back_to else hook(steps.Migrate, entry, migrate=phase, **fields)
+        return [] if run.back_to else hooked
     file = steps.Migrate.name if entry["remote"] else ""
-    step = release.step(steps.Migrate, entry, migrate=phase, hook=file, **fields)
+    step = release.step(steps.Migrate, entry, migrate=phase, hook=file, vital=vital, unchecked=unchecked)
     is_due = bool(run.back_to) if phase == "plan" else not run.back_to
     return [step] if is_due and step.key in entry["hooks"] else []
 
 
 def after_migration(run: Run, entry: Entry) -> list[Step]:
-    """For the services of an entry of platform_apps. A command that failed may have applied some of its migrations."""
+    """Returns the steps that notify an application's services. Even a failed command may have migrated a part."""
     found: list[Step] = []
     for name in entry["uses"] if entry["role"] == ROLE or entry["remote"] else ():
         service = run.catalog.get(name)
@@ -155,7 +151,7 @@ def after_migration(run: Run, entry: Entry) -> list[Step]:
 
 
 def change_turns(run: Run, tier: str) -> list[Turn]:
-    """Expand the data, start the members that do not run, and update the others."""
+    """Returns the turns that expand the data, start the members that do not run, and update the others."""
     entry, planned = run.catalog[tier], run.plan["tiers"][tier]
     new = {host: run.staged(tier, host) for host in planned["new"]}
     roll = {host: run.staged(tier, host) for host in planned["roll"]}
@@ -164,7 +160,7 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
     changing = points.migrating_members(run, tier)
     if changing and (expand := migration(run, entry, "expand", vital=True)):
         notices = after_migration(run, entry)
-        found.append(turn(CHORE, tier, changing[:1], [points.LOCK, *expand], subject=tier + EXPANSION, always=notices))
+        found.append(Turn(CHORE, tier, changing[:1], [points.LOCK, *expand], subject=tier + EXPANSION, always=notices))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
         taken = [steps.Lock(), release.switch(entry, way)]
@@ -178,7 +174,7 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
 
 
 def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
-    """One member configures the cluster. After a change it asks the final gate, and then migrates the data."""
+    """Returns the turns that configure the cluster and, after a change, ask the final gate and migrate the data."""
     entry, planned, answering = run.catalog[tier], run.plan["tiers"][tier], run.answering(tier)
     if not answering:
         return []
@@ -188,22 +184,22 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     # A dry run cannot ask a cluster that does not run yet.
     configures = configures and not (run.dry and staged[0]["state"] == NEW)
     configure = hook(steps.Configure, entry, vital=True) if configures else []
-    about = {"subject": tier + WHOLE, "peers": run.present(tier), "proves": changed}
+    whole = Turn(CLUSTER, tier, answering[:1], configure, subject=tier + WHOLE, peers=run.present(tier), proves=changed)
     if not changed:
-        return [turn(CLUSTER, tier, answering[:1], configure, **about)] if configure else []
+        return [whole] if configure else []
     # Members that have each started beside a running one have just passed their own gates, and form no cluster.
     once = planned["starts_first"] and set(planned["roll"]) == set(answering) and not entry["remote"]
     final = hook(steps.Gate, entry, phase=FINAL, once=once)
-    found = [turn(CLUSTER, tier, answering[:1], [steps.Lock(), *configure, *final], **about)]
+    found = [dataclasses.replace(whole, steps=[steps.Lock(), *configure, *final])]
     migrate = migration(run, entry, "migrate", vital=True)
     # Members outside --limit may still run the old release.
     if migrate and not run.is_limited(tier):
-        found.append(turn(MIGRATION, tier, answering[:1], [points.LOCK, *migrate], **about))
+        found.append(dataclasses.replace(whole, kind=MIGRATION, steps=[points.LOCK, *migrate]))
     return found
 
 
 def take_late(run: Run, own: dict[str, list[Turn]]) -> dict[str, list[Turn]]:
-    """A service that grows from one member restarts that one only when its clients know the new ones.
+    """Lets a service that grows from one member restart that one only when its clients know the new ones.
 
     Removes those turns from ``own``, and returns them by the client that they come after.
     """
@@ -223,7 +219,7 @@ def take_late(run: Run, own: dict[str, list[Turn]]) -> dict[str, list[Turn]]:
 
 
 def starts_anew(run: Run, tier: str, own: t.Sequence[Turn]) -> bool:
-    """Whether no member of a tier runs, and the engine can take all its turns by itself."""
+    """Tells whether no member of a tier runs, and the engine can take all its turns by itself."""
     return is_new(run.plan["tiers"][tier]) and not any(map(needs_tasks, own))
 
 
@@ -233,7 +229,7 @@ def forward(
     in_parallel: bool = True,
     compares_all: bool = True,
 ) -> list[parallel.Turns]:
-    """All turns of the plan. A dry run only shows what it would configure.
+    """Returns all turns of the plan. A dry run only shows what it would configure.
 
     Without ``compares_all``, only the clusters that this run has staged are configured.
     """
@@ -263,7 +259,7 @@ def forward(
 
 
 def restaging(run: Run) -> list[Turn]:
-    """A new application that fails does not hold up the edge's other changes. It is staged without the new routes."""
+    """Returns the turns that stage the edge without new routes, so that a failed new application holds up nothing."""
     found = []
     for tier in run.held_up():
         taken = [steps.Lock(), *hook(steps.Restage, run.catalog[tier], unrouted=run.new_applications)]
@@ -272,7 +268,7 @@ def restaging(run: Run) -> list[Turn]:
 
 
 def restaged(run: Run) -> list[Turn]:
-    """The turns of the members that still differ after `restaging`."""
+    """Returns the turns of the members that still differ after `restaging`."""
     found = []
     for tier in run.restaged:
         planned = run.plan["tiers"][tier]
@@ -284,7 +280,7 @@ def restaged(run: Run) -> list[Turn]:
 
 
 def to_roll_back(run: Run, tier: str) -> dict[str, Staged]:
-    """The members that this run, or a killed one, has updated, the newest first. Each has the release to return to."""
+    """Returns the members that this run or a killed one has updated, the newest first, with their earlier releases."""
     found: dict[str, Staged] = {}
     for host in reversed(dict.fromkeys([*run.plan["tiers"][tier]["roll"], *run.catalog[tier]["hosts"]])):
         staged = run.staged(tier, host)
@@ -299,7 +295,7 @@ def to_roll_back(run: Run, tier: str) -> dict[str, Staged]:
 
 
 def backward(run: Run) -> list[Turn]:
-    """What follows if a turn did not end well: diagnostics, the rollback, and the end of held backups."""
+    """Returns what follows if a turn did not end well: diagnostics, the rollback, and the end of held backups."""
     found: list[Turn] = []
     for tier in reversed([] if run.dry else list(run.plan["tiers"])):
         entry, planned = run.catalog[tier], run.plan["tiers"][tier]
@@ -310,7 +306,8 @@ def backward(run: Run) -> list[Turn]:
         going = {}
         for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) else ():
             if why := planned["members"][host]["stays"]:
-                found.append(turn(CHORE, tier, [host], [], way=BACK, says=f"{tier} on {host} keeps its release: {why}"))
+                says = f"{tier} on {host} keeps its release: {why}"
+                found.append(Turn(CHORE, tier, [host], [], subject=tier, way=BACK, says=says))
             else:
                 going[host] = staged
         if going:
@@ -323,7 +320,7 @@ def backward(run: Run) -> list[Turn]:
 
 
 def questions(catalog: t.Mapping[str, Entry], reported: Reported) -> dict[str, list[Step]]:
-    """By host, the steps whose answers the plan needs. Leaders matter before a reload too."""
+    """Returns by host, the steps whose answers the plan needs. Leaders matter before a reload too."""
     found: dict[str, list[Step]] = {}
     for tier, members in reported.items():
         entry = catalog[tier]
@@ -350,7 +347,7 @@ def tries_drain(run: Run, tier: str, host: str) -> bool:
 
 
 def dry_runs(run: Run) -> list[Turn]:
-    """What members will have to do later, as far as it can be tried without a change."""
+    """Returns what members will have to do later, as far as it can be tried without a change."""
     found = []
     for tier, planned in ({} if run.plan["refused"] else run.plan["tiers"]).items():
         entry = run.catalog[tier]
@@ -365,7 +362,7 @@ def dry_runs(run: Run) -> list[Turn]:
 
 
 def prober(run: Run, everybody: t.Sequence[str]) -> str:
-    """The host in whose name the probe runs. Empty if there is nothing to watch."""
+    """Returns the host in whose name the probe runs. Empty if there is nothing to watch."""
     tiers = run.plan["tiers"].values()
     # Nobody can miss what does not run yet.
     if run.dry or run.plan["refused"] or not any(planned["roll"] for planned in tiers):
@@ -374,5 +371,5 @@ def prober(run: Run, everybody: t.Sequence[str]) -> str:
 
 
 def is_due(run: Run, planned: Turn) -> bool:
-    """Whether a turn is still taken when its time has come. A rollback goes on whatever happens to one member."""
+    """Tells whether a turn is still taken when its time has come. A rollback goes on after any failure."""
     return planned.goes_back or planned.kind in (DRY_RUN, RESTART) or run.dry or not run.stopped(planned.tier)

@@ -21,14 +21,14 @@ GROUPS = {"app": ["a"], "mongodb": ["d"], "ops": ["o"]}
 
 
 def calls_of(generator):
-    for asked in flow_with_answers(generator):
+    for asked in with_answers(generator):
         if isinstance(asked, Together):
             yield from (call for each in asked.generators for call in calls_of(each))
         else:
             yield asked
 
 
-def flow_with_answers(generator):
+def with_answers(generator):
     answer = None
     while True:
         try:

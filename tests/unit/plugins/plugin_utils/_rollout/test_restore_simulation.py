@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A restore and a rollback with data keep their promises, whichever call goes wrong."""
 
+import copy
+
 import pytest
 from simulated_hosts import Broken
 from simulated_restore import HALF, LIVE, RESTORED, Attempt, World, entry_of, with_every_fault
@@ -168,7 +170,7 @@ def without_epoch(_desired, operation):
 
 DELIBERATE_FAULTS = {
     "no check": ("two stores", Restore, "check", returning(""), "before the check had passed"),
-    "nothing stays held": ("two stores", operations, "keep_holding", lambda *_given, **_more: None, "not whole"),
+    "nothing stays held": ("two stores", operations, "keep_holding", lambda _draft, own, _names: copy.copy(own), "not whole"),
     "an unreadable record counts as empty": ("two stores", Restore, "read_record", returning({}), "not whole"),
     "the lock is always released": ("two stores", Engine, "check_and_unlock", closing_at_once, "lock is free"),
     "a failed stop is ignored": ("two stores", DataWork, "stop", ignoring_failures(DataWork.stop), "not whole"),

@@ -9,6 +9,7 @@ from simulated_hosts import CRASHES, ERRS, FAIL, UNMIGRATED, UNREADY, Broken, Me
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import engine
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProgramAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import updating
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import aftermath
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
@@ -163,7 +164,7 @@ def without(kind):
 
 
 def asking_once(app, made):
-    return {"notes": [turns.points.note(app, (yield made[0]))]}
+    return {"notes": [turns.points.note(app, ProgramAnswer((yield made[0])))]}
 
 
 def without_undrain(decide):

@@ -6,6 +6,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, Desired
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import sharing
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProgramAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import adoption
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
@@ -100,7 +101,8 @@ def test_who_shares_data():
     ],
 )
 def test_the_warning_without_a_point(result, cause):
-    assert points.note("web", result).startswith("Warning: web") and cause in points.note("web", result)
+    note = points.note("web", result and ProgramAnswer(result))
+    assert note.startswith("Warning: web") and cause in note
 
 
 @pytest.mark.parametrize(("first", "second"), [("web", "web worker"), ("web worker", "web"), ("worker", "web")])

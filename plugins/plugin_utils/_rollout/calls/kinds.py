@@ -1,0 +1,213 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Defines each kind of call, with its arguments and the type of its answer. The modules document the arguments."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ..model import Json
+from . import answers
+from .requests import TypedCall
+
+
+class Command(TypedCall):
+    """Runs a shell command, which is the first argument."""
+
+
+class BackupCommand(Command):
+    answer = answers.ProgramAnswer
+
+
+# The driver answers these itself
+
+
+class Say(TypedCall, module="say"):
+    lines: t.Sequence[str]
+    plain: bool = False
+
+
+class Clock(TypedCall, module="clock"):
+    answer = answers.ClockAnswer
+    wait: float = 0
+
+
+class AdmitCheckout(TypedCall, module="checkout"):
+    answer = answers.CheckoutAnswer
+    deployed: Json
+
+
+class Probe(TypedCall, module="probe_program"):
+    answer = answers.ProbeAnswer
+    do: t.Literal["start", "baseline", "stop"]
+
+
+class Silence(TypedCall, module="alert_silence"):
+    answer = answers.SilenceAnswer
+    state: str
+    url: str
+    id: str | None = None
+    labels: t.Mapping[str, str] | None = None
+    seconds: int | None = None
+    comment: str | None = None
+    created_by: str | None = None
+
+
+class TakeLock(TypedCall, module="rollout_lock", state="taken"):
+    answer = answers.LockAnswer
+    lock_hosts: t.Mapping[str, str]
+
+
+class LockNotes(t.TypedDict, total=False):
+    checkout: Json
+    desired: Json
+    intention: Json
+    summary: Json
+
+
+class UpdateLock(TypedCall, module="rollout_lock"):
+    """Renews or releases the lock, and stores the notes in ``options`` on the lock hosts."""
+
+    answer = answers.LockAnswer
+    state: str
+    lock_hosts: t.Mapping[str, str]
+    run: str
+    options: LockNotes
+
+
+# For one member
+
+
+class MemberCall(TypedCall):
+    tier: str
+    root: str
+
+
+class StageRelease(MemberCall, module="release", state="staged"):
+    """Stages a release. ``options`` has its images and rendered files, which come from the tier's role."""
+
+    answer = answers.ReleaseAnswer
+    options: Json
+    restarted_since: float | None = None
+
+
+class ReportRelease(MemberCall, module="release", state="reported"):
+    answer = answers.ReleaseAnswer
+
+
+class Switch(MemberCall, module="release"):
+    state: str
+    release: str
+    wait_timeout: float
+    set: str | None = None
+    generation: float | None = None
+    restarted_since: float | None = None
+
+
+class Retire(MemberCall, module="release", state="retired"):
+    """Stops the old release."""
+
+
+class RecordAsGood(MemberCall, module="release", state="proven", keep_releases=0):
+    answer = answers.ReleaseAnswer
+    set: str
+
+
+class ClusterRelease(TypedCall, module="kubernetes_release"):
+    answer = answers.ReleaseAnswer
+    state: t.Literal["reported", "proven", "stopped"]
+    tier: str
+    set: str | None = None
+
+
+class AppCommand(MemberCall, module="app_command"):
+    key: str
+    release: str
+    timeout: int
+
+
+class Question(t.TypedDict, total=False):
+    """Holds the options that all gates share."""
+
+    phase: str
+    target: str
+    required: bool
+    policy: str
+    forced_because: str
+    baseline: list[str]
+    expect_version: str
+    not_before: float
+    interval: float
+    successes: int
+    min_healthy_time: float
+    healthy_deadline: float
+    progress_deadline: float
+    hard_deadline: float
+
+
+class AskGate(MemberCall, module="app_gate"):
+    answer = answers.GateAnswer
+    options: Question
+    member: t.Mapping[str, str] | None
+    peers: t.Mapping[str, str]
+    slots: t.Mapping[str, int]
+    enough_requests: int
+    canary: bool
+    beside_seconds: float | None = None
+
+
+class Diagnose(MemberCall, module="diagnostics", fetch=True):
+    told_json: str
+
+
+# For a host
+
+
+class Drain(TypedCall, module="haproxy_server", state="drained"):
+    root: str
+    servers: t.Sequence[str]
+    timeout: int
+    why: str
+    instead: t.Sequence[str] | None = None
+
+
+class Undrain(TypedCall, module="haproxy_server", state="ready"):
+    root: str
+    servers: t.Sequence[str]
+    wait_up: bool = True
+
+
+class Repair(TypedCall, module="journal", state="repaired"):
+    root: str
+    names: t.Sequence[str] | None = None
+
+
+class StateOptions(t.TypedDict, total=False):
+    histories: bool
+    closes: bool
+    resumed: list[str]
+
+
+class ExchangeState(TypedCall, module="desired_state"):
+    answer = answers.StateAnswer
+    root: str
+    desired: Json
+    apps: t.Sequence[str]
+    options: StateOptions
+
+    def __post_init__(self) -> None:
+        super().__post_init__()
+        vars(self)["arguments"]["host"] = self.host
+
+
+class RecallTest(TypedCall, module="app_copy", do="recall"):
+    answer = answers.CopyAnswer
+    request: str
+
+
+class Cleanup(TypedCall, module="cleanup"):
+    answer = answers.CleanupAnswer
+    root: str
+    tiers: t.Mapping[str, list[str] | None]
+    wanted: t.Sequence[str]
+    spared: t.Sequence[str]
+    registry: bool
