@@ -1,7 +1,2 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Applications of platform_apps: their keys, the tier that each one is, and the files of its release.
-
-Private to this collection.
-"""
+"""Applications of platform_apps: their keys, the tier that each one is, and the files of its release."""

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What an application waits for after a boot, as arguments of config/boot.sh in its release. Pure.
 
 Each check takes the way that the application's own connections take, so it also covers the proxy.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An application as a service that others use. Pure.
 
 The caller's proxy offers it on one port, and passes each request to a member that serves. A token tells that member who may call.
-
-Private to this collection.
 """
 
 from __future__ import annotations

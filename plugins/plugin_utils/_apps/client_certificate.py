@@ -1,12 +1,8 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The certificate by which pods know the edge. Pure.
 
 It follows from platform_app_secret, so it is not stored and does not expire. The platform's CA does not sign it:
 pods would then admit every other holder of a client certificate, and those servers would admit the edge.
-
-Private to this collection.
 """
 
 from __future__ import annotations

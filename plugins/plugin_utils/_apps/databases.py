@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""An application's login to one of its databases, for `corrente db` and playbooks/db_import.yml.
-
-Private to this collection.
-"""
+"""An application's login to one of its databases, for `corrente db` and playbooks/db_import.yml."""
 
 from __future__ import annotations
 

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Entries of `uses` that have a `url`: services outside the platform. Pure.
 
 They get no account, proxy or firewall rule, so the catalog never sees them or their secrets.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Resolves an application's image to a digest, once per run, and reads what it starts and as whom.
-
-Private to this collection.
-"""
+"""Resolves an application's image to a digest, once per run, and reads what it starts and as whom."""
 
 from __future__ import annotations
 

@@ -2,8 +2,6 @@
 """The hosts' list of the clusters that have applications. Pure.
 
 With it, a run removes the applications from a cluster that the inventory no longer names.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Members of applications that hosts still have and the inventory no longer asks for. Pure.
 
 A host's fact ansible_local.platform has ``apps``, the file live/app.json of each application on it, and ``jobs``, the names of its timers.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,12 +1,8 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The names and ports under which an application finds those that it uses. Pure.
 
 Each name leads to the caller's own proxy. Two applications with the same port need two addresses there, so the second
 one gets a further network of the caller's Compose project.
-
-Private to this collection.
 """
 
 from __future__ import annotations

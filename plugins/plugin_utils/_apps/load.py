@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Gives plugins the catalog of the inventory that they run with: the tiers of roles, and the applications.
-
-Private to this collection.
-"""
+"""Gives plugins the catalog of the inventory that they run with: the tiers of roles, and the applications."""
 
 from __future__ import annotations
 

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What does not fit among the applications and the other tiers of a platform. Pure.
-
-Private to this collection.
-"""
+"""What does not fit among the applications and the other tiers of a platform. Pure."""
 
 from __future__ import annotations
 

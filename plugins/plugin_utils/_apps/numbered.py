@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The numbered databases of a service whose accounts cannot be confined by name. Pure.
 
 The number follows from a name, so that nothing has to be stored and no application moves when another one comes or goes.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Refuses settings with which an application would go on without its data. Pure.
 
 It compares the records (records.py) of what the hosts run with those that the inventory asks for.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Roles that stand for an entry of platform_apps, and which of them an inventory turns on. Pure.
 
 Such a role has `example: true` in its descriptor, and the entry in the variable __<role>_entry.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a member notes about its release in live/app.json: its data, its routes, and where its code comes from. Pure.
-
-Private to this collection.
-"""
+"""What a member notes about its release in live/app.json: its data, its routes, and where its code comes from. Pure."""
 
 from __future__ import annotations
 

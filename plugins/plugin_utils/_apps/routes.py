@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The routes of an application, and the requests by which it is checked. Pure.
-
-Private to this collection.
-"""
+"""The routes of an application, and the requests by which it is checked. Pure."""
 
 from __future__ import annotations
 

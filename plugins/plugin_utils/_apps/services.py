@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """What `uses` gives an application: options, an account, and a way through its proxy. Pure.
 
 All of it follows from the section `offers` of a tier's descriptor. Its texts are templates with {fields}, see :func:`fields_of`.
-
-Private to this collection.
 """
 
 from __future__ import annotations

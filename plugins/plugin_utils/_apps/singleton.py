@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The key `singleton` of an application, and the schedulers that need it. Pure. Private to this collection."""
+"""The key `singleton` of an application, and the schedulers that need it. Pure."""
 
 from __future__ import annotations
 

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The service that lets the backup host reach the volumes of applications. Pure.
 
 It runs beside every application, because an image can declare a volume that the inventory does not name.
-
-Private to this collection.
 """
 
 from __future__ import annotations
