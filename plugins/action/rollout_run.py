@@ -53,7 +53,7 @@ class ActionModule(RolloutAction):
         validated = run.recall("validated") or {}
         if has_findings := validated.pop("is_new", False):
             run.note("validated", validated)
-        told = {"waits": bool(kept.place.handed), "has_findings": has_findings, "ending": kept.ending}
+        told = {"waits": bool(kept.place.handed), "has_findings": has_findings, "ending": kept.ending or {}}
         return {**kept.rollout, **result, **told, "result": kept.result}
 
     def drive(self, sequence: str, kept: record.Record, invocation: Result) -> Result:

@@ -4,27 +4,16 @@
 
 from __future__ import annotations
 
-import os
 import typing as t
 
 from ansible import constants as C
-from ansible import context
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result, short_output
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.first_run import is_asked_for, only_checks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.notices import remember, warnings_text
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import for_scripts, summary
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import for_scripts, refusal_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.run import Validation
-
-
-def is_asked_for() -> bool:
-    """Tells whether validation is the whole run, as with `corrente doctor`."""
-    given = context.CLIARGS.get("args", ())
-    own = os.path.realpath(os.path.join(ROLES, "..", "playbooks", "validate.yml"))
-    return "novacorrente.platform.validate" in given or set(map(os.path.realpath, given)) == {own}
 
 
 class ActionModule(ActionBase):
@@ -46,15 +35,9 @@ class ActionModule(ActionBase):
             },
             required_together=[("checked", "preflight")],
         )
-        # No secret and no image is needed after such a validation, or they are created first.
-        only_checks = is_asked_for() or bool(task_vars.get("__validate_before_secrets"))
-        validation = Validation(task_vars, self._templar, self._loader, only_checks)
+        validation = Validation(task_vars, self._templar, self._loader, only_checks(task_vars))
         if args["checked"] is not None:
             result.update(validation.with_hosts(args["checked"], args["preflight"]))
-        elif not args["fail"] and (checked := run.recall("checked")):
-            # site.yml has just checked the inventory, and has found that it cannot deploy in a single task.
-            run.note("checked", None)
-            result.update(checked)
         else:
             result.update(validation.of_inventory(args["tiers"], args["online"]))
         final, inventory = validation.findings, task_vars.get("inventory_dir") or ""
@@ -68,8 +51,7 @@ class ActionModule(ActionBase):
                 colour = "COLOR_ERROR" if errors else "COLOR_WARN" if warnings else "COLOR_OK"
                 self._display.display(text, color=C.config.get_config_value(colour))
             if errors:
-                codes = ", ".join(dict.fromkeys(finding.code for finding in final if finding.level == ERROR))
-                result.update(failed=True, msg=f"{summary(final)}, listed above; nothing has been changed: {codes}")
+                result.update(failed=True, msg=refusal_of(result))
                 if not self._task.register:
                     # What nobody asked for as data would push the report off the screen.
                     for name in ("findings", "hosts", "stoppable", "inputs", "applications", "report"):

@@ -120,7 +120,7 @@ class Questions(Inputs):
 
     def ask_work(self) -> list[Values]:
         """What the engine has handed to Ansible, as playbooks/internal/tasks/work.yml reads it."""
-        found = [{"name": each.name, "hosts": each.hosts, **each.options} for each in self.tasks]
+        found: list[Values] = [{"name": each.name, "hosts": each.hosts, **each.options} for each in self.tasks]
         return found or [{"name": "turns", "hosts": self.managed, "rounds": self.ask_handed()}]
 
     @property
@@ -128,7 +128,7 @@ class Questions(Inputs):
         return [work for work in self.run.record.place.handed if isinstance(work, Tasks)]
 
     def ask_handed(self) -> list[Values]:
-        return [by_ansible.round_of(work) for work in self.run.record.place.handed if not isinstance(work, Tasks)]
+        return [by_ansible.together_as_json(work) for work in self.run.record.place.handed if not isinstance(work, Tasks)]
 
     def ask_is_new_host(self) -> bool:
         is_set_up = self.host in self.run.record.unchanged.systems

@@ -88,7 +88,7 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
 def end(driver: Driver, advice: str, done: str) -> None:
     """``done`` is the word for a success. Raises Failure if the run has failed."""
     record = driver.site.run.record
-    findings = record.ending.get("findings")
+    findings = record.findings
     run_result.note(probe=measurement(driver.engine.report))
     if refusal := record.admitted.get("refusal"):
         raise Stale(refusal)

@@ -20,7 +20,7 @@ def exchange_of(site: Site) -> Exchange:
 
 
 def load(site: Site, validates: bool, asks: bool) -> Answer:
-    """Answers `is_refused` if the hosts cannot be asked. The role tls then tries it, and names the cause.
+    """Answers `refused` if the hosts cannot be asked. The role tls then tries it, and names the cause.
 
     Unless it ``asks``, it only checks that. A run that ``validates`` reports missing secrets and placeholders itself.
     """
@@ -29,11 +29,11 @@ def load(site: Site, validates: bool, asks: bool) -> Answer:
     exchange = exchange_of(site)
     hosts = exchange.hosts
     if placeholder_report(site.context().raw, "" if validates else "ansible_host"):
-        return {"is_refused": not validates}
+        return {"refused": not validates}
     if not exchange.passphrase:
-        return {"is_refused": not validates or site.value("platform_images") is not None}
+        return {"refused": not validates or site.value("platform_images") is not None}
     if not isinstance(hosts, list) or len(set(hosts) & set(site.hosts)) != len(hosts):
-        return {"is_refused": True}
+        return {"refused": True}
     if not asks:
         return {}
     commands = {host: copies.read_command(site.value("platform_root", host=host)) for host in hosts}
@@ -43,7 +43,7 @@ def load(site: Site, validates: bool, asks: bool) -> Answer:
     try:
         return {"warnings": exchange.load(answers)}
     except (copies.StateError, OSError):
-        return {"is_refused": True}
+        return {"refused": True}
 
 
 def save(site: Site) -> Answer:

@@ -107,3 +107,6 @@ class Controller(abc.ABC, t.Generic[Own]):
 
     @abc.abstractmethod
     def warn(self, text: str) -> None: ...
+
+
+AnyController = Controller[t.Any]

@@ -17,8 +17,9 @@ from .._rollout.run.state import Run
 from .._rollout.steps import steps
 from .._rollout.steps.calls import Call
 from .._validation.findings import Finding
-from .._validation.notices import DOCTOR, warnings_text
-from .._validation.report import for_scripts
+from .._validation.first_run import is_asked_for
+from .._validation.notices import DOCTOR, remember, warnings_text
+from .._validation.report import for_scripts, report
 from .controller import Controller, Inventory, Own
 
 
@@ -104,8 +105,12 @@ class Display:
         run_result.note(findings=for_scripts(finding.as_dict() for finding in findings))
         hosts = self.controller.inventory.groups["all"]
         inventory = str(self.controller.variables(hosts[0]).get("inventory_dir") or "")
-        if text := warnings_text(findings, inventory, self.is_short, doctor, hosts):
+        if is_asked_for():
+            self.controller.echo(f"\n{report(findings, hosts)}\n")
+        elif text := warnings_text(findings, inventory, self.is_short, doctor, hosts):
             self.controller.echo(text)
+        if not self.run.dry:
+            remember(findings, inventory)
 
     def plan(self, plan: Plan) -> None:
         run_result.note(plan=plan)

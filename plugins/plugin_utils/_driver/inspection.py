@@ -6,12 +6,13 @@ from __future__ import annotations
 import time
 import typing as t
 
+from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ...module_utils._host.checks import check_clock
 from .._apps.tier import ROLE
 from .._base import hosts_off
-from .._base.values import number, plain
+from .._base.values import Values, number, plain
 from .._state import run
 from .._validation import new_address
 from .._validation.first_run import only_checks
@@ -22,7 +23,7 @@ from .session import Answer, Channel
 from .site import Site, answers_to
 
 
-def validation_of(variables: t.Mapping[str, t.Any], loader: t.Any) -> Validation:
+def validation_of(variables: Values, loader: DataLoader) -> Validation:
     given = dict(variables)
     return Validation(given, Templar(loader, given), loader, only_checks(given))
 

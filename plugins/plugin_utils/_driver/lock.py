@@ -14,26 +14,26 @@ from .._base import hosts_off, lock_hosts
 from .._catalog.catalog import managed_hosts
 from .._rollout.lock import holder
 from .._rollout.lock.majority import Lock
-from .controller import Controller, Inventory
+from .controller import AnyController, Inventory
 from .session import Answer
 
 # Seconds between two renewals.
 HEARTBEAT = 30
 
 
-def request(controller: Controller[t.Any], heartbeat: float = HEARTBEAT) -> dict[str, t.Any]:
+def request(controller: AnyController, heartbeat: float = HEARTBEAT) -> Answer:
     variables = controller.variables(controller.inventory.groups["all"][0])
     own = {"holder": holder.described(controller.pid, variables), "run": holder.new_run(), "heartbeat": heartbeat}
     return {"state": "taken", **own}
 
 
-def on_hosts(controller: Controller[t.Any], roots: t.Mapping[str, str], dry: bool = False) -> Lock:
+def on_hosts(controller: AnyController, roots: t.Mapping[str, str], dry: bool = False) -> Lock:
     """Call it in the main thread. ``roots`` has platform_root by lock host."""
     sessions = {host: controller.session(host) for host in hosts_off.present(roots)}
     return Lock(roots, lambda host, given: sessions[host].module("rollout_lock", given, dry), hosts_off.names())
 
 
-def take(controller: Controller[t.Any], lock: Lock, asked: t.Mapping[str, t.Any], ended: threading.Event) -> Answer:
+def take(controller: AnyController, lock: Lock, asked: Answer, ended: threading.Event) -> Answer:
     """Renews it until the run has ``ended``, since a gate may wait for longer than the lock lasts."""
     answer = lock.call(asked)
 

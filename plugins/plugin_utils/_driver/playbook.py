@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import contextlib
-import os
 import typing as t
 
 from .._base.values import plain
@@ -54,10 +53,6 @@ class TaskDriver(Driver):
         given = {"baseline": 0} if do == "start" else {"question": plain(value["__probe_question"])}
         arguments = {"do": do, "directory": value["__probe_directory"], **given}
         return done(self.controller.run_action("probe_program", arguments, host, inputs.raw))
-
-    def evidence(self) -> Answer:
-        # The callback `progress` sets this to the file that it writes.
-        return {**super().evidence(), "probe_events": os.environ.get("PLATFORM_PROGRESS_PATH", "")}
 
 
 @contextlib.contextmanager

@@ -95,7 +95,7 @@ def show_report(driver: Driver) -> None:
     if short_output.is_on() and (lines := measured(report)):
         site.controller.echo("\n".join(lines))
     elif directory := report.get("directory"):
-        site.controller.echo(pathlib.Path(directory, "report.md").read_text(encoding="utf-8"))
+        site.controller.echo(pathlib.Path(str(directory), "report.md").read_text(encoding="utf-8"))
     for (tier, member), lines in site.run.record.logs.items():
         archive = archive_of(site.of_run().variables["rollout_reports"], tier, member)
         site.controller.echo("\n    ".join([f"Last lines of {tier} on {member} (more in {archive}):", *lines]))

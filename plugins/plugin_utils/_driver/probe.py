@@ -29,7 +29,7 @@ class Probe:
         try:
             client = self.program("client", self.site.value("probe_python", ""))
         except OSError as error:
-            failure = {"failed": True, "msg": f"probe_python is {error.filename!r}: {error.strerror}."}
+            failure: Answer = {"failed": True, "msg": f"probe_python is {error.filename!r}: {error.strerror}."}
             return lambda: failure
         plan = probing.plan_of(inputs)
         config = {**probing.config_of(inputs, plan), "parent": holder.process(self.site.controller.pid)}
@@ -50,12 +50,12 @@ class Probe:
         more = {"__probe_hosts_change": True} if hosts_change else {}
         return int(self.site.of_run("probe", **more).variables["__probe_baseline"])
 
-    def for_report(self, **variables: t.Any) -> Inputs:
+    def for_report(self, **variables: object) -> Inputs:
         """``variables`` are further ones of the role."""
         own = self.site.run
         return self.site.of_run("probe", __probe_outcome=own.verdict(), __probe_turns=own.record.times, **variables)
 
-    def stopper(self, **variables: t.Any) -> t.Callable[[], Answer]:
+    def stopper(self, **variables: object) -> t.Callable[[], Answer]:
         question = {**run.recall("probe")["plan"], **plain(self.for_report(**variables).variables["__probe_question"])}
 
         def stop() -> Answer:

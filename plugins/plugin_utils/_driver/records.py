@@ -42,7 +42,7 @@ def changes_record(site: Site) -> bool:
 
 def publish(site: Site, report: Values, notify: t.Callable[[str, str], None]) -> None:
     """Keeps the probe's report on a host, notifies people, and adds the rollout to the overview page."""
-    rollout, ending = site.run.record.rollout, site.run.record.ending
+    rollout, ending = site.run.record.rollout, site.run.ending(report)
     directory = site.of_run().variables["rollout_reports"]
     remove_old_runs(os.path.dirname(directory))
     if files := report_files(directory, rollout["run"]):

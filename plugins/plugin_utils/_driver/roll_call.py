@@ -5,16 +5,15 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextvars
-import typing as t
 
 from .._base import hosts_off, lock_hosts
 from .._base.addresses import addresses
 from .._catalog.catalog import managed_hosts
 from .._rollout.lock import roll_call
-from .controller import Controller
+from .controller import AnyController
 
 
-def find_hosts_off(controller: Controller[t.Any]) -> None:
+def find_hosts_off(controller: AnyController) -> None:
     inventory = controller.inventory
     if hosts_off.are_known() or len(inventory.groups["all"]) < lock_hosts.COUNT:
         return

@@ -37,7 +37,7 @@ def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
         case "plan" | "quick plan":
             return deployment.plan(engine, inspects=name != "plan")
         case "move":
-            return deployment.move(engine, json.loads(engine.variables["__move_old"]["stdout"])["moved"])
+            return deployment.move(engine, json.loads(site.value("__move_old")["stdout"])["moved"])
         case "renewal":
             return deployment.renewal(engine)
         case "escrow":

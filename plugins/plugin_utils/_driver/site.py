@@ -32,7 +32,7 @@ from .._rollout.run.state import Run, selected
 from .._rollout.run.survey import Survey
 from .._rollout.steps.calls import Call
 from . import lock
-from .controller import Controller
+from .controller import AnyController
 from .session import Answer, Channel
 
 # As many hosts at once as the ansible.cfg of a project has.
@@ -48,7 +48,7 @@ def answers_to(asked: Asked) -> dict[str, Answer]:
 class Site:
     """``options`` stand for the extra variables of a playbook. ``record`` is that of the run's earlier phases."""
 
-    def __init__(self, controller: Controller[t.Any], options: Values, record: Record | None = None) -> None:
+    def __init__(self, controller: AnyController, options: Values, record: Record | None = None) -> None:
         self.controller, self.inventory = controller, controller.inventory
         self.hosts: list[str] = self.inventory.groups["all"]
         self.session, self.sessions = controller.session, controller.sessions

@@ -17,7 +17,7 @@ from .site import Site
 class Pushing:
     """Stands for the module registry_images."""
 
-    params: t.Any
+    params: Answer
     warn: t.Callable[[str], None]
     check_mode: bool = False
 

@@ -16,10 +16,11 @@ from .._apps.tier import ROLE
 from .._base import hosts_off
 from .._base.playbook_options import names_in
 from .._host.fingerprints import Unchanged
+from .calls import kinds
 from .calls.answers import Answer, LockAnswer
-from .calls.requests import Calls, Planned, Progress, Together, on, on_host
+from .calls.requests import Calls, Planned, Progress, Together, ask, on, on_host
 from .desired.reconciler import Reconciler
-from .model import Entry, HostStep, Plan, Turn, Values, outside_turns
+from .model import Entry, HostStep, Json, Plan, Turn, outside_turns
 from .planning import maintenance, members, objections, release_tests, rollback, singletons
 from .run import aftermath
 from .run.place import Tasks, Work
@@ -27,6 +28,7 @@ from .run.state import DONE, PROBE, UNCLEAR, Run
 from .run.survey import Survey
 from .steps import calls, hooks, results
 from .steps.calls import Call
+from .steps.context import Context, Settings, settings_of
 from .steps.steps import Step
 from .turns import by_ansible, points, release, restarts, turns
 from .turns.parallel import Turns
@@ -49,12 +51,12 @@ class Platform(t.Protocol):
     @property
     def run(self) -> Run: ...
 
-    def context(self, host: str) -> calls.Context: ...
+    def context(self, host: str) -> Context: ...
 
     def staging(self, tier: str, host: str) -> t.Sequence[Call]:
         """The call that stages a member, and those that check the release then."""
 
-    def note(self, host: str, facts: Values) -> None:
+    def note(self, host: str, facts: Json) -> None:
         """Adds to the facts of a host."""
 
     def left_open(self, host: str) -> bool | None:
@@ -71,7 +73,7 @@ class Platform(t.Protocol):
     def plan(self, *objections: str) -> Plan:
         """The ``objections`` refuse it, beside those that it finds itself."""
 
-    def relatives(self) -> Values:
+    def relatives(self) -> Json:
         """The keys `relatives`, `orders` and `sharing` of the record."""
 
 
@@ -96,7 +98,7 @@ class Engine:
     shows_differences: bool = False
     # For the report: the end of each host's journal, and what the probe has measured.
     journals: dict[str, str] = dataclasses.field(default_factory=dict)
-    report: Values = dataclasses.field(default_factory=dict)
+    report: Json = dataclasses.field(default_factory=dict)
     warnings: list[str] = dataclasses.field(default_factory=list)
 
     def __post_init__(self) -> None:
@@ -117,7 +119,7 @@ class Engine:
         record = self.run.record
         place = record.place
         place.handed = []
-        while not record.ending.get("findings") and (place.waiting or place.phases < len(phases)):
+        while not record.findings and (place.waiting or place.phases < len(phases)):
             if not place.waiting:
                 place.phases += 1
                 begun = phases[place.phases - 1]()
@@ -149,7 +151,7 @@ class Engine:
         if "run" not in self.run.record.rollout:
             return
         # Without the lock, what is drained belongs to another rollout.
-        if LockAnswer((yield calls.lock(self.run, "renewed"))).held:
+        if (yield from ask(calls.lock(self.run, "renewed"))).held:
             yield Together([self.repair(host, is_open=True) for host in self.hosts])
             summary = aftermath.for_lock_host(self.run).get("summary", {})
             yield from self.unlock(summary={**summary, "outcome": "interrupted"})
@@ -163,8 +165,7 @@ class Engine:
 
     def open(self, deploys: bool = False) -> Calls[None]:
         """Takes the lock, and undoes what a dead rollout has left. The run ends if either fails."""
-        taken = {"state": "taken", "lock_hosts": self.lock_roots()}
-        lock = LockAnswer((yield Call("rollout_lock", taken, host=self.keeper)))
+        lock = yield from ask(kinds.TakeLock(lock_hosts=self.lock_roots(), host=self.keeper))
         if not lock.held:
             self.end(results.without_lock(self.keeper, lock.values))
             return
@@ -175,7 +176,7 @@ class Engine:
             generators.append(self.repair(host, lock.taken_over or self.platform.left_open(host)))
         yield Together(generators)
         if self.run.succeeded():
-            yield from self.reconciler.load(lock.values.get("desired", {}))
+            yield from self.reconciler.load(lock.desired)
             self.run.record.deploys_all = deploys and self.tiers.keys() == self.run.catalog.keys()
         yield from self.end_if_failed()
 
@@ -197,7 +198,7 @@ class Engine:
     def resume(self) -> Calls[None]:
         """Ends the holds of the applications that a deployment has started."""
         if not self.run.dry and self.run.succeeded():
-            asked = names_in(self.variables.get("resume_apps"))
+            asked = names_in(self.settings.get("resume_apps"))
             yield from self.reconciler.open_site(resumed=restarts.to_resume(self.run, asked))
 
     def maintaining(self) -> list[Phase]:
@@ -218,25 +219,26 @@ class Engine:
     # Opening
 
     def note_lock(self, lock: LockAnswer) -> None:
-        keeper = lock.values.get("keeper", self.keeper)
+        keeper = lock.keeper or self.keeper
         kept = {"keeper": keeper, "keeper_root": self.root_of(keeper), "lock_hosts": self.lock_roots()}
-        named = {"run": lock.run, "started": lock.values["since"], "taken_over": lock.taken_over}
+        named = {"run": lock.run, "started": lock.since, "taken_over": lock.taken_over}
         self.run.record.rollout = {**named, **kept}
 
     def lock_roots(self) -> dict[str, str]:
         return {host: self.root_of(host) for host in self.lock_hosts or [self.keeper]}
 
-    def admit(self, deployed: Values) -> Calls[None]:
+    def admit(self, deployed: Json) -> Calls[None]:
         """The checkout is recorded before any change, since a killed run may leave some of it deployed."""
-        answer = yield Call("checkout", {"deployed": deployed})
+        admitted = yield from ask(kinds.AdmitCheckout(deployed=deployed))
         if self.run.dry:
-            self.warnings += filter(None, [answer.get("refusal")])
+            self.warnings += filter(None, [admitted.refusal])
             return
-        self.run.record.admitted.update(answer)
-        if "checkout" in answer:
-            answer = yield calls.lock(self.run, "renewed", checkout=answer["checkout"])
-        if answer.get("refusal") or answer.get("failed") or answer.get("refused"):
-            self.problem(answer.get("refusal") or answer["msg"])
+        self.run.record.admitted.update(admitted.values)
+        answer: Answer = admitted
+        if admitted.checkout is not None:
+            answer = yield from ask(calls.lock(self.run, "renewed", checkout=admitted.checkout))
+        if admitted.refusal or answer.failed or answer.refused:
+            self.problem(admitted.refusal or answer.message)
 
     def repair(self, host: str, is_open: bool | None) -> Calls[None]:
         """A host that does not answer is left to the plan."""
@@ -259,7 +261,7 @@ class Engine:
         by_role = [tier for tier in due if self.needs_role(tier, survey)]
         # Staging forgets what a member would roll back to, and another rollout may need that by now.
         if due and record.place.has_handed and "run" in record.rollout and not self.run.dry:
-            lock = LockAnswer((yield calls.lock(self.run, "renewed")))
+            lock = yield from ask(calls.lock(self.run, "renewed"))
             if not lock.held and not lock.lost:
                 self.end(lock.message)
                 return []
@@ -272,7 +274,7 @@ class Engine:
         if due and not by_role and all(map(survey.has_member, due)):
             reading.append(self.start_probe())
         yield Together(reading)
-        own: dict[str, list[Values]] = {}
+        own: dict[str, list[Json]] = {}
         for tier in by_role:
             for host in self.run.present(tier):
                 own.setdefault(host, []).append(release.step(Step, self.tiers[tier]).as_dict())
@@ -292,8 +294,8 @@ class Engine:
     def reading(self, tier: str, host: str) -> Call:
         """Asks what a member runs and has run."""
         if self.run.catalog[tier]["remote"]:
-            return Call("kubernetes_release", {"state": "reported", "tier": tier}, host=host)
-        return Call("release", {"state": "reported", "tier": tier, "root": self.root_of(host)}, host=host)
+            return kinds.ClusterRelease(state="reported", tier=tier, host=host)
+        return kinds.ReportRelease(tier=tier, root=self.root_of(host), host=host)
 
     def read_releases(self) -> Calls[None]:
         def reading(tier: str, host: str) -> list[Call]:
@@ -305,7 +307,7 @@ class Engine:
         """Chooses the release that each member is rolled back to."""
         yield Together([self.read_releases(), self.start_probe()])
         reported = self.platform.context(self.keeper).reported
-        asked = self.flag("rollback_failed_only"), str(self.variables.get("rollback_to") or "")
+        asked = self.flag("rollback_failed_only"), str(self.settings.get("rollback_to") or "")
         chosen, named = rollback.choose(reported, self.run.desired, *asked)
         self.run.record.rollout.update(named)
         for host in self.hosts:
@@ -349,7 +351,7 @@ class Engine:
     def decide(self) -> Calls[None]:
         """Asks the gates, and makes the plan."""
 
-        def ask(host: str, asked: t.Iterable[Step]) -> Calls[None]:
+        def ask_on(host: str, asked: t.Iterable[Step]) -> Calls[None]:
             for step in asked:
                 if not step.hook:
                     yield from self.perform(outside_turns(step, host))
@@ -361,10 +363,10 @@ class Engine:
             # A host whose container engine was down may have been set up since.
             yield from self.reconciler.load(record.written.as_dict())
         questions = turns.questions(self.tiers, self.platform.context(self.keeper).reported)
-        yield Together([ask(host, asked) for host, asked in questions.items()])
+        yield Together([ask_on(host, asked) for host, asked in questions.items()])
         plan = record.rollout["plan"] = self.platform.plan()
         context = self.platform.context(self.keeper)
-        resumed, overwrites = names_in(context.variables.get("resume_apps")), context.flag("deploy_overwrite")
+        resumed, overwrites = names_in(self.settings.get("resume_apps")), context.flag("deploy_overwrite")
         if refused := objections.against(self.run, context.origin, resumed, overwrites):
             plan = record.rollout["plan"] = self.platform.plan(*refused)
         plan = record.rollout["plan"] = singletons.with_moves(plan, self.run, self.tiers)
@@ -379,7 +381,7 @@ class Engine:
         """Starts it unless it runs. Nothing reads its measurements until `require_probe` has named a prober."""
         record = self.run.record
         if self.probes and not self.run.dry and not record.prober and record.probe_failure is None:
-            started = Answer((yield Call("probe_program", {"do": "start"})))
+            started = yield from ask(kinds.Probe(do="start"))
             record.probe_failure = started.message if started.failed else ""
 
     def require_probe(self) -> Calls[None]:
@@ -394,7 +396,7 @@ class Engine:
             record.outcomes[PROBE, record.watcher] = UNCLEAR
         else:
             record.prober = record.watcher
-            yield Call("probe_program", {"do": "baseline"})
+            yield kinds.Probe(do="baseline")
 
     def announce(self) -> Calls[None]:
         """Writes the record of what should run, before the first change."""
@@ -449,7 +451,7 @@ class Engine:
             except StopIteration:
                 return
 
-    def perform(self, at: HostStep) -> Calls[Values]:
+    def perform(self, at: HostStep) -> Calls[Json]:
         if at.step.hook:
             raise ValueError(f"Only Ansible can run the hook {at.step.hook} of {at.step.tier}.")
         yield Progress(at)
@@ -467,9 +469,9 @@ class Engine:
             return
         for due in release_tests.to_recall(self.tiers, members.collected(self.tiers, self.run.facts)):
             request = json.dumps({"do": "recall", **due})
-            result = yield Call("app_copy", {"do": "recall", "request": request}, host=hosts[0])
-            if result.get("answer", {}).get("unsafe"):
-                self.warnings.append(f"{due['app']}: {release_tests.recalled(result['answer'])['note']}")
+            test = (yield from ask(kinds.RecallTest(request=request, host=hosts[0]))).answer
+            if test.get("unsafe"):
+                self.warnings.append(f"{due['app']}: {release_tests.recalled(test)['note']}")
 
     # Ending
 
@@ -500,17 +502,17 @@ class Engine:
     def clean(self, host: str) -> Calls[None]:
         """A failure says nothing against the release, so only a run that was asked to clean fails by it."""
         context = self.platform.context(host)
-        answer = Answer((yield aftermath.cleaning(context, host)))
-        is_asked = bool(context.variables.get("rollout_cleans"))
+        answer = yield from ask(aftermath.cleaning(context, host))
+        is_asked = bool(settings_of(context).get("rollout_cleans"))
         if answer.failed:
             report = self.run.record.problems if is_asked else self.warnings
             report.append(f"Unused images stay on {host}: {answer.message}")
         elif is_asked:
-            yield Call("say", {"lines": [f"Images removed from {host}: {len(answer.values['removed'])}."]})
+            yield kinds.Say(lines=[f"Images removed from {host}: {len(answer.removed)}."])
 
-    def unlock(self, state: str = "released", **records: t.Any) -> Calls[None]:
+    def unlock(self, state: str = "released", **records: t.Unpack[kinds.LockNotes]) -> Calls[None]:
         """If the lock host is lost, people have to be notified above all. The next run takes the lock over."""
-        answer = LockAnswer((yield calls.lock(self.run, state, **records)))
+        answer = yield from ask(calls.lock(self.run, state, **records))
         if answer.lost:
             self.warnings.append(f"{self.run.record.rollout['keeper']} cannot be reached, so the lock is not released.")
         elif answer.failed:
@@ -525,26 +527,24 @@ class Engine:
         away = {*self.run.silent(), *self.run.record.silent}
         witnesses = [host for host in self.run.witnesses() if host in self.everybody]
         yield Together([read_journal(host) for host in witnesses if host not in away])
-        self.report = yield Call("probe_program", {"do": "stop"})
-        if self.report.get("failed"):
-            self.problem(f"What users noticed is not known: {self.report['msg']}")
+        answer = yield from ask(kinds.Probe(do="stop"))
+        if answer.failed:
+            self.problem(f"What users noticed is not known: {answer.message}")
+        else:
+            self.report = answer.values
 
     @property
-    def measured(self) -> Values:
-        return {} if self.report.get("failed") else self.report
+    def settings(self) -> Settings:
+        return settings_of(self.platform.context(self.keeper))
 
     @property
-    def variables(self) -> Values:
-        return self.platform.context(self.keeper).variables
-
-    @property
-    def groups(self) -> Values:
-        return dict(self.variables.get("groups", {}))
+    def groups(self) -> t.Mapping[str, list[str]]:
+        return self.settings.get("groups", {})
 
     @property
     def only(self) -> str:
         """Returns the one tier that the run is about, if there is one."""
-        return str(self.variables.get("rollout_only") or "")
+        return str(self.settings.get("rollout_only") or "")
 
     def flag(self, name: str) -> bool:
         return self.platform.context(self.keeper).flag(name)
@@ -553,4 +553,4 @@ class Engine:
         self.run.record.problems.append(text)
 
     def root_of(self, host: str) -> str:
-        return str(self.platform.context(host).variables["platform_root"])
+        return settings_of(self.platform.context(host))["platform_root"]

@@ -16,14 +16,14 @@ from .wording import quantity
 
 def is_asked_for() -> bool:
     """Tells whether validation is the whole run, as with `corrente doctor`."""
-    return "novacorrente.platform.validate" in context.CLIARGS.get("args", ())
+    given = context.CLIARGS.get("args", ())
+    own = os.path.realpath(os.path.join(ROLES, "..", "playbooks", "validate.yml"))
+    return "novacorrente.platform.validate" in given or set(map(os.path.realpath, given)) == {own}
 
 
 def only_checks(variables: t.Mapping[str, object]) -> bool:
     """Tells whether no secret and no image is needed after this validation, or they are created first."""
-    playbooks = {os.path.realpath(name) for name in context.CLIARGS.get("args", ())}
-    own = os.path.realpath(os.path.join(ROLES, "..", "playbooks", "validate.yml"))
-    return is_asked_for() or playbooks == {own} or bool(variables.get("__validate_before_secrets"))
+    return is_asked_for() or bool(variables.get("__validate_before_secrets"))
 
 
 def before_first_run(findings: Findings, stated: t.Container[str], may_pass: bool) -> Findings:

@@ -38,27 +38,12 @@ def for_scripts(findings: t.Iterable[t.Mapping[str, t.Any]]) -> list[dict[str, t
     return [{key: finding[key] for key in keys} for finding in findings]
 
 
-def report(findings: t.Sequence[Finding], every_host: t.Collection[str] = (), title: str = "Validation") -> str:
-    """The findings for a person, errors first. Those whose risk is accepted share one line."""
-    lines = [f"{title}: {summary(findings)}.", *accepted_risks(findings)]
-    for finding in findings:
-        if finding.accepted_risk:
-            continue
-        hosts = ""
-        if finding.hosts:
-            hosts = " on all hosts" if len(every_host) > 1 and set(finding.hosts) == set(every_host) else " on " + ", ".join(finding.hosts)
-        lines += ["", f"{finding.level.upper()} {finding.code}{hosts}", f"  problem:  {finding.message}"]
-        rows = {"variable": finding.variable, "file": finding.origin, "value": finding.value, "accepted": finding.accepted, "to fix": finding.fix}
-        for label, text in rows.items():
-            if text:
-                lines.append(f"  {label + ':':<9} {text}")
-    return "\n".join(lines)
-
-
 def refusal_of(result: t.Mapping[str, t.Any]) -> str:
     """Returns the message of a task whose validation has found errors."""
     codes = dict.fromkeys(finding["code"] for finding in result["findings"] if finding["level"] == ERROR)
     return f"{result['msg'].removesuffix('.')}, listed above; nothing has been changed: {', '.join(codes)}"
+
+
 def heading(findings: t.Sequence[Finding]) -> list[str]:
     """Counts the findings. Those whose risk is accepted share one line."""
     codes = dict.fromkeys(finding.code for finding in findings if finding.accepted_risk)

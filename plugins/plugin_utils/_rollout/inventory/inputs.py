@@ -28,7 +28,7 @@ from ..._catalog.catalog import managed_hosts
 from ..._host import fingerprints
 from ..lock import checkout, holder
 from ..model import HostStep, Plan, Turn, Values, outside_turns
-from ..planning import members, plan, rollback, updating
+from ..planning import members, plan, plan_text, rollback, updating
 from ..run.state import concerned, selected
 from ..steps import calls, steps
 from ..turns import by_ansible
@@ -155,8 +155,7 @@ class Inputs(Variables):
             refused += updating.refusals(run, found, update, self.variables.get("platform_update_outages") or ())
         if refused:
             found = planned(*refused)
-        found["table"] += self.deployed.remarks(found)
-        return found
+        return plan_text.with_notes(found, self.deployed.remarks(found))
 
     def application(self, name: str) -> calls.Application:
         if name not in self.applications:

@@ -20,6 +20,7 @@ from ....module_utils._desired.model import Desired, Host, as_json
 from ..._backup.sharing import Group
 from ..._base.inventory import run_directory
 from ..._host.fingerprints import Unchanged
+from ..model import Ending
 from .place import Place
 
 # The fields that an event replaces.
@@ -54,8 +55,7 @@ class Record:
     probe_failure: str | None = None
     # Whether validation has passed.
     is_valid: bool = False
-    # What Run.ending has returned, once the run has ended.
-    ending: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    ending: Ending | None = None
     unchanged: Unchanged = dataclasses.field(default_factory=Unchanged)
     # The groups of applications that are one release, and the `order` that each application states.
     relatives: list[list[str]] = dataclasses.field(default_factory=list)
@@ -87,6 +87,11 @@ class Record:
     advice: list[list[str]] = dataclasses.field(default_factory=list)
     # What a restore or a rollback with data returns to its playbook.
     result: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+
+    @property
+    def findings(self) -> list[str]:
+        """Returns why the run has failed, once it has ended."""
+        return self.ending["findings"] if self.ending else []
 
     def apply(self, host: str, event: t.Mapping[str, t.Any]) -> None:
         for name in REPLACED:

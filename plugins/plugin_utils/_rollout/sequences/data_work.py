@@ -19,12 +19,13 @@ from ..._backup.options import Options
 from ..._backup.stores import Backups, RestorePlan
 from ..._base.values import plain
 from ..._catalog.catalog import Catalog
+from ..calls import kinds
 from ..calls.answers import Answer, ProgramAnswer
-from ..calls.requests import Calls, Together, on
+from ..calls.requests import Calls, Together, ask, on
 from ..desired import intent, operations
 from ..desired.reconciler import Reconciler
 from ..engine import Engine, Phase
-from ..model import Turn, Values
+from ..model import Json, Turn
 from ..planning import rollback
 from ..run.state import DONE, RESTARTED, Run
 from ..steps import calls
@@ -50,7 +51,7 @@ class Stores(t.Protocol):
 
     def plan(self, tiers: t.Sequence[str], only: str) -> RestorePlan: ...
 
-    def logins(self, tiers: t.Iterable[str]) -> Values: ...
+    def logins(self, tiers: t.Iterable[str]) -> Json: ...
 
     def users(self, tiers: t.Collection[str], only: str) -> list[str]: ...
 
@@ -153,9 +154,9 @@ class DataWork:
         """It follows the opening, so that it does not slow down the start of the applications."""
         options = [] if self.stores.options.safety_copy else ["--no-safety-copy"]
         command = shlex.join(["platform-backup", "after-restore", *stores, *options])
-        answer = ProgramAnswer((yield Call(command=command, host=self.backup_host)))
+        answer = yield from ask(kinds.BackupCommand(command, host=self.backup_host))
         if answer.document:
-            yield Call("say", {"lines": answer.document["lines"], "plain": True})
+            yield kinds.Say(lines=answer.document["lines"], plain=True)
         elif answer.failed and not answer.lacks_command:
             advice = f"Run `{self.reconciler.command(['backups', '--now'])}`."
             self.engine.warnings.append(f"The restored data have no backup yet: {answer.cause} {advice}")
@@ -195,7 +196,7 @@ class DataWork:
         own.run = self.name
         self.run.record.checked = list(own.apps)
         yield from self.reconciler.write(draft)
-        yield Call("say", {"lines": [f"The data were in place already, so this run only ends that {own.kind}."]})
+        yield kinds.Say(lines=[f"The data were in place already, so this run only ends that {own.kind}."])
 
     def begin(self, new: Operation) -> Calls[Operation | None]:
         """As `close`. If the data may not be replaced, it removes what the check has put beside them."""
@@ -236,7 +237,7 @@ class DataWork:
 
     def end_drills(self) -> Call:
         """One restore runs at a time, and nobody should have to wait for a drill or a release test."""
-        return Call(command="systemctl stop 'platform-backup-drill*.service'", host=self.backup_host)
+        return kinds.Command("systemctl stop 'platform-backup-drill*.service'", host=self.backup_host)
 
     def prepare(self, command: str, tiers: t.Iterable[str]) -> Calls[tuple[ProgramAnswer, str]]:
         """Runs a check that keeps its data ready, and shows its progress. Returns its last answer, and any problem."""
@@ -244,21 +245,21 @@ class DataWork:
         self.is_prepared = True
         while told := answer.document:
             if told.get("lines"):
-                yield Call("say", {"lines": told["lines"], "plain": True})
+                yield kinds.Say(lines=told["lines"], plain=True)
             if not told.get("working"):
                 return answer, told.get("problem", "")
-            following = Call(command="platform-backup follow", host=self.backup_host)
+            following = kinds.Command("platform-backup follow", host=self.backup_host)
             answer = ProgramAnswer((yield from repeated_if_lost(following)).values)
         return answer, answer.cause if answer.failed else ""
 
     def cancel(self) -> Calls[None]:
         """If this fails, the backup host gives up by itself after half an hour."""
         if self.is_prepared:
-            yield Call(command="platform-backup cancel", host=self.backup_host)
+            yield kinds.Command("platform-backup cancel", host=self.backup_host)
 
     def with_logins(self, command: str, tiers: t.Iterable[str]) -> Call:
         """The backup host itself has only the logins that read."""
-        return Call(command=command, host=self.backup_host, given=json.dumps(plain(self.stores.logins(tiers))))
+        return kinds.Command(command, host=self.backup_host, given=json.dumps(plain(self.stores.logins(tiers))))
 
     # The hold
 
@@ -277,7 +278,7 @@ class DataWork:
 
         def stopping(host: str) -> list[Call]:
             if holds.in_clusters(catalog, host, [name]):
-                return [Call("kubernetes_release", {"state": "stopped", "tier": name})]
+                return [kinds.ClusterRelease(state="stopped", tier=name)]
             return commands(holds.stopping(catalog, host, [name]))
 
         yield from self.on_all_hosts(stopping, failed)
@@ -298,7 +299,7 @@ class DataWork:
 
 
 def commands(text: str) -> list[Call]:
-    return [Call(command=text)] if text else []
+    return [kinds.Command(text)] if text else []
 
 
 def repeated_if_lost(call: Call) -> Calls[Answer]:

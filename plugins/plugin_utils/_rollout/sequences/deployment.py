@@ -46,7 +46,7 @@ def one_tier(engine: Engine) -> list[Phase]:
 
 def rollback(engine: Engine) -> list[Phase]:
     """Returns to a kept release set, by default the last known good one that differs from what runs."""
-    rollout = [engine.recall, engine.ask_hooks, *engine.deciding(), *engine.rolling(), engine.recall_tests]
+    rollout: list[Phase] = [engine.recall, engine.ask_hooks, *engine.deciding(), *engine.rolling(), engine.recall_tests]
     return [*opening(engine), *rollout, *Ending(engine).phases()]
 
 
@@ -54,7 +54,7 @@ def plan(engine: Engine, inspects: bool = False) -> list[Phase]:
     """Shows what a deployment would change. If it ``inspects`` the hosts first, it skips what has not changed."""
     set_up, checks = SetUp(engine), Validation(engine)
     reading: list[Phase] = [checks.inspect, set_up.compare] if inspects else []
-    leftovers = [set_up.read_facts, set_up.announce_leftovers, set_up.ask_clusters]
+    leftovers: list[Phase] = [set_up.read_facts, set_up.announce_leftovers, set_up.ask_clusters]
     rollout = [engine.stage, *engine.planning(), engine.end_if_failed]
     return [checks.load_authority, engine.check_options, *reading, *leftovers, *rollout]
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 
 import dataclasses
 
-from ..calls.requests import Calls
+from ..calls import kinds
+from ..calls.requests import Calls, ask
 from ..engine import Engine, Phase
 from ..run.place import Tasks, Work
-from ..steps.calls import Call
 
 
 @dataclasses.dataclass
@@ -24,23 +24,23 @@ class Ending:
         if run.dry:
             return
         if is_required or run.outcomes:
-            answer = yield Call("escrow", {"records": with_records or bool(run.outcomes)})
-            if answer.get("failed"):
-                (run.record.problems if is_required else self.engine.warnings).append(answer["msg"])
-        if (answer := (yield Call("save_authority"))).get("failed"):
-            self.engine.problem(answer["msg"])
+            answer = yield from ask(kinds.UpdateEscrow(records=with_records or bool(run.outcomes)))
+            if answer.failed:
+                (run.record.problems if is_required else self.engine.warnings).append(answer.message)
+        if (answer := (yield from ask(kinds.SaveAuthority()))).failed:
+            self.engine.problem(answer.message)
 
     def record_update(self) -> list[Work]:
         """Notes the result of the image that playbooks/update.yml has chosen."""
-        return [Tasks("updated", self.engine.everybody)] if "__update" in self.engine.variables else []
+        return [Tasks("updated", self.engine.everybody)] if "__update" in self.engine.settings else []
 
     def close(self) -> Calls[None]:
         """Releases the lock, shows the report and notifies people. No phase follows if the run has failed."""
         yield from self.engine.close()
-        self.engine.run.record.ending = self.engine.run.ending(self.engine.measured)
-        yield Call("report")
+        self.engine.run.record.ending = self.engine.run.ending(self.engine.report)
+        yield kinds.Publish()
 
     def record_converged(self) -> Calls[None]:
         """Notes the fingerprints on the hosts. Without them the next run only takes longer."""
         if not self.engine.run.dry:
-            yield Call("converged")
+            yield kinds.RecordConverged()

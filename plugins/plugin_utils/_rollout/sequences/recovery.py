@@ -14,11 +14,13 @@ import shlex
 import typing as t
 
 from ..._backup import holds, stores
-from ..calls.answers import Answer, LockAnswer, ProgramAnswer
-from ..calls.requests import Calls, Together
+from ..calls import kinds
+from ..calls.answers import Answer
+from ..calls.requests import Calls, Together, ask
 from ..engine import Phase
 from ..run.place import Tasks, Work
 from ..steps.calls import Call
+from ..steps.context import settings_of
 from . import teardown
 from .data_work import Causes, DataWork, commands
 from .deployment import deployment, opening
@@ -38,42 +40,43 @@ class Refusal(Exception):
 @dataclasses.dataclass
 class Recovery(DataWork):
     def building(self) -> list[Phase]:
-        checks = [Validation(self.engine).begin, self.engine.check_options, self.check]
-        return [*checks, self.note_missing, *deployment(self.engine), self.give_repositories]
+        return [*self.checking(), self.note_missing, *deployment(self.engine), self.give_repositories]
 
     def starting_again(self) -> list[Phase]:
         return [self.release_applications, *deployment(self.engine), self.end]
 
     def rebuilding(self) -> list[Phase]:
         """Sets the members of some tiers aside. A recovery of those tiers follows."""
-        checks = [Validation(self.engine).begin, self.engine.check_options, lambda: self.check(rebuilds=True)]
-        return [*checks, *opening(self.engine), self.set_aside, *Ending(self.engine).phases()]
+        return [*self.checking(rebuilds=True), *opening(self.engine), self.set_aside, *Ending(self.engine).phases()]
+
+    def checking(self, rebuilds: bool = False) -> list[Phase]:
+        return [Validation(self.engine).begin, self.engine.check_options, lambda: self.check(rebuilds)]
 
     @property
     def backup_hosts(self) -> list[str]:
         return list(self.engine.groups.get("backup", ()))
 
     def home(self, host: str) -> str:
-        return str(self.engine.platform.context(host).variables["backup_home"])
+        return settings_of(self.engine.platform.context(host))["backup_home"]
 
     def file(self, host: str, name: str = "recovery.json") -> str:
         return shlex.quote(f"{self.home(host)}/{name}")
 
     # Reading the hosts
 
-    def ask(self, hosts: t.Iterable[str], command: t.Callable[[str], str], reads: bool) -> Calls[dict[str, Answer]]:
+    def run_on(self, hosts: t.Iterable[str], command: t.Callable[[str], str], reads: bool) -> Calls[dict[str, Answer]]:
         """Runs shell commands, which need no Python on the host."""
         answers = {}
 
         def on_host(host: str) -> Calls[None]:
-            answers[host] = Answer((yield Call(command=command(host), host=host, reads=reads)))
+            answers[host] = yield from ask(kinds.Command(command(host), host=host, reads=reads))
 
         yield Together([on_host(host) for host in hosts])
         return answers
 
     def change(self, hosts: t.Iterable[str], command: t.Callable[[str], str]) -> Calls[bool]:
         """Ends the run, and returns False, if a command fails."""
-        answers = yield from self.ask(hosts, command, reads=False)
+        answers = yield from self.run_on(hosts, command, reads=False)
         failed = [f"{host}: {answer.message}" for host, answer in answers.items() if answer.failed]
         if failed:
             self.engine.end(*failed)
@@ -85,13 +88,13 @@ class Recovery(DataWork):
         def listing(host: str) -> str:
             return f"ls -d {shlex.quote(self.engine.root_of(host))}/*/{name} 2>/dev/null || true"
 
-        answers = yield from self.ask(self.hosts, listing, reads=True)
+        answers = yield from self.run_on(self.hosts, listing, reads=True)
         return {host: re.findall(f"([^/]+)/{name}", said.output) for host, said in answers.items() if not said.failed}
 
     def read_notes(self) -> Calls[Notes]:
         """Returns what an earlier attempt has restored."""
         command = f"cat {self.file(self.backup_host)} 2>/dev/null || true"
-        return ProgramAnswer((yield Call(command=command, host=self.backup_host, reads=True))).document or {}
+        return (yield from ask(kinds.BackupCommand(command, host=self.backup_host, reads=True))).document or {}
 
     def waiting_for(self, notes: Notes) -> list[str]:
         return self.stores.users(holds.not_whole((), notes), self.stores.options.only)
@@ -124,10 +127,10 @@ class Recovery(DataWork):
             self.engine.end(f"Nothing was changed. {cause}")
 
     def check_confirmation(self) -> Calls[None]:
-        hosts, name = self.backup_hosts, self.engine.variables["platform_name"]
-        answers = yield from self.ask(hosts, lambda host: f"test -d {self.file(host, 'repositories/backup')}", True)
+        hosts, name = self.backup_hosts, self.engine.settings["platform_name"]
+        answers = yield from self.run_on(hosts, lambda host: f"test -d {self.file(host, 'repositories/backup')}", True)
         is_there = not all(answer.failed for answer in answers.values())
-        has_others = self.engine.platform.context(self.backup_host).variables.get("backup_extra_repositories")
+        has_others = settings_of(self.engine.platform.context(self.backup_host)).get("backup_extra_repositories")
         if self.stores.options.confirm != name or not (is_there or has_others):
             raise Refusal(
                 f"This replaces the platform's data with a backup. Confirm it with -e restore_confirm={name}. "
@@ -139,10 +142,9 @@ class Recovery(DataWork):
         """Only a host with a journal can have the lock."""
         keeper = self.engine.keeper
         journal = shlex.quote(f"{self.engine.root_of(keeper)}/journal")
-        if not Answer((yield Call(command=f"test -d {journal}", host=keeper, reads=True))).failed:
-            asked = {"state": "taken", "lock_hosts": self.engine.lock_roots()}
-            lock = LockAnswer((yield Call("rollout_lock", asked, host=keeper, dry=True)))
-            if lock.failed or "held_by" in lock.values:
+        if not (yield from ask(kinds.Command(f"test -d {journal}", host=keeper, reads=True))).failed:
+            lock = yield from ask(kinds.TakeLock(lock_hosts=self.engine.lock_roots(), host=keeper, dry=True))
+            if lock.failed or lock.refused:
                 self.engine.end(lock.message)
 
     def check_backups(self, tiers: t.Mapping[str, list[str]]) -> Calls[None]:
@@ -153,14 +155,14 @@ class Recovery(DataWork):
         options, host = self.stores.options, self.backup_host
         if (restored := tiers["serving"] + tiers["lost"]) and options.time_arguments:
             reach = shlex.join(["platform-backup", "reach", *restored, *options.time_arguments])
-            said = Answer((yield Call(command=f"{reach} 2>&1", host=host))).output.strip()
+            said = (yield from ask(kinds.Command(f"{reach} 2>&1", host=host))).output.strip()
             if "OUT_OF_REACH" in said:
                 advice = "Give one of those times, or newest. If the tier still serves, backup.yml adds its latest writes."
                 raise Refusal(f"restore_to is {options.to}. {said} {advice}")
         if tiers["serving"]:
             yield self.end_drills()
             check = shlex.join(["platform-backup", "check", *tiers["serving"], *options.arguments, "--recovery"])
-            answer = ProgramAnswer((yield Call(command=f"{check} 2>&1", host=host)))
+            answer = yield from ask(kinds.BackupCommand(f"{check} 2>&1", host=host))
             if answer.failed and answer.values.get("rc") != NOT_FOUND and not answer.lacks_command:
                 raise Refusal(
                     f"{answer.output.strip() or answer.cause} If the backup host's settings are out of date, run "
@@ -180,11 +182,11 @@ class Recovery(DataWork):
         if not (yield from self.change(self.backup_hosts, stopping)):
             return
         running, before = (yield from self.having("current")), (yield from self.read_notes())
-        tiers, now = self.stores.options.tiers, (yield Call("clock", {"wait": 0}))["time"]
+        tiers, now = self.stores.options.tiers, (yield from ask(kinds.Clock())).time
         notes = stores.record_of(stores.recovery(self.stores.backups, running, before, tiers, now), before, tiers, now)
         file = self.file(self.backup_host)
         command = f"umask 077 && cat >{file}.new && sync {file}.new && mv {file}.new {file}"
-        written = Answer((yield Call(command=command, host=self.backup_host, given=json.dumps(notes))))
+        written = yield from ask(kinds.Command(command, host=self.backup_host, given=json.dumps(notes)))
         if written.failed:
             self.engine.end(f"{self.backup_host}: {written.message}")
         elif failed := (yield from self.hold_by_marks(self.waiting_for(notes))):
@@ -225,7 +227,7 @@ class Recovery(DataWork):
 
         if (yield from self.change(self.backup_hosts, removing)):
             report = self.run.facts[self.backup_host]["restore_done"]["stdout"]
-            yield Call("say", {"lines": report.splitlines(), "plain": True})
+            yield kinds.Say(lines=report.splitlines(), plain=True)
 
     # The rebuild
 

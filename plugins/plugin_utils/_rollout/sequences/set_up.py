@@ -7,12 +7,12 @@ import dataclasses
 import json
 import typing as t
 
-from ..calls.requests import Calls, Together
+from ..calls import kinds
+from ..calls.requests import Calls, Together, ask
 from ..engine import Engine, Phase
 from ..run.place import Tasks, Work
 from ..run.state import Run
 from ..run.survey import Survey
-from ..steps.calls import Call
 
 LISTS = "/var/lib/platform-applications"
 WRITE = "umask 022 && mkdir -p {folder} && cd {folder} && cat >{name}.new && sync {name}.new && mv {name}.new {name}"
@@ -72,9 +72,9 @@ class SetUp:
 
         def on_host(host: str) -> Calls[None]:
             command = WRITE.format(folder=LISTS, name=name)
-            answer = yield Call(command=command, host=host, given=json.dumps(by_host[host]))
-            if answer.get("failed") and not answer.get("lost"):
-                self.engine.problem(f"{LISTS}/{name} on {host}: {answer['msg']}")
+            answer = yield from ask(kinds.Command(command, host=host, given=json.dumps(by_host[host])))
+            if answer.is_error:
+                self.engine.problem(f"{LISTS}/{name} on {host}: {answer.message}")
 
         yield Together([on_host(host) for host in by_host if host in self.hosts])
 
@@ -94,8 +94,8 @@ class SetUp:
         """Starts the probe if hosts change while an edge serves. If that fails, it is started again after the plan."""
         if not self.engine.probes or not is_watched(self.run, self.survey, self.hosts):
             return
-        if not (yield Call("probe_program", {"do": "start"})).get("failed"):
-            now = (yield Call("probe_program", {"do": "baseline", "hosts_change": True})).get("time", 0)
+        if not (yield from ask(kinds.Probe(do="start"))).failed:
+            now = (yield from ask(kinds.Probe(do="baseline", hosts_change=True))).time
             self.run.record.prober = self.hosts[0]
             self.run.record.times.append({"begin": now, "end": now, "tiers": [], "unavailable": []})
 
@@ -117,8 +117,8 @@ class SetUp:
         if self.is_due:
             options = {"changed": self.changed, "systems": [] if self.run.apart else self.changed, "monitors": monitors}
             return [Tasks("hosts", self.hosts, options=options)]
-        if (answer := (yield Call("push"))).get("failed"):
-            self.engine.problem(f"Nothing was changed. {answer['msg']}")
+        if (answer := (yield from ask(kinds.PushImages()))).failed:
+            self.engine.problem(f"Nothing was changed. {answer.message}")
             yield from self.engine.end_if_failed()
         return []
 
@@ -138,7 +138,7 @@ class SetUp:
             names = ", ".join(sorted({*left["members"], *left["jobs"]}))
             lines.append(f"{names}: removed from {host}. The data stay.")
         if lines:
-            yield Call("say", {"lines": lines, "plain": True})
+            yield kinds.Say(lines=lines, plain=True)
 
     def install_other_packages(self) -> list[Work]:
         """Uses the time in which the first members start. Staging needs all processors, and the gates mostly wait."""
