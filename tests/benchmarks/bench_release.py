@@ -22,7 +22,7 @@ from plays import write_files
 
 from harness import released, support, user_project, visitors
 
-RELEASED = "c6f5911d"
+RELEASED = "6e1bd402"
 APP = "web"
 NO_WAITS = {"platform_canary_seconds": 0, "rollout_gate_healthy_time": 0, "rollout_gate_interval": 0.05}
 LOAD = ("wrk", "--threads=1", "--connections=16", "--duration=8s", f"--header=Host: {user_project.DOMAIN}")
@@ -100,6 +100,20 @@ def release_without_waits(site: Site) -> float:
 def release_by_site(site: Site) -> float:
     site.change(waits=False)
     return site.timed("site.yml")
+
+
+def new_route(site: Site) -> float:
+    site.change(waits=False)
+    route = f"/page-{site.release}/"
+    site.project.edit("group_vars/all/apps.yml", lambda content: content["platform_apps"][APP]["routes"].append(route))
+    return site.corrente("deploy")
+
+
+def add_escrow(site: Site) -> None:
+    made = subprocess.run(["age-keygen"], capture_output=True, text=True, check=True)
+    recipient = made.stderr.split()[-1]
+    write_files(site.project.inventory(), {"group_vars/all/zz_escrow.yml": {"backup_escrow_recipient": recipient}})
+    release_by_site(site)
 
 
 def nothing_to_do(site: Site) -> float:
@@ -197,6 +211,8 @@ ROWS = {
     "release": Row("a release with the defaults and no visitors, s", release, release_by_hand),
     "visited": Row("the same after one look at the page, s", release_after_a_visit, release_by_hand),
     "rollback": Row("a rollback, until the bad release's last answer, s", rollback, release_by_hand),
+    "route": Row("a release with a new route, all waits at zero, s", new_route, release_by_hand),
+    "escrow": Row("a release by `site.yml` with an escrow, s", release_by_site, release_by_hand, add_escrow),
     "requests": Row("requests a second", requests, requests_by_plain_proxy, set_waf("off")),
     "waf": Row("requests a second with the WAF", requests, requests_by_plain_proxy, set_waf("block")),
 }

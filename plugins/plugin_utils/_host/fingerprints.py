@@ -23,6 +23,7 @@ from .._base.render import list_tree
 from .._base.values import number
 from .._catalog.catalog import Catalog, Groups, is_from_preset, on_host, rolled
 from .._catalog.sources import COLLECTION, ROLES
+from .._monitoring import uptime
 
 # These only steer a run, name paths on the controller, or have a check of their own.
 IGNORED = re.compile(
@@ -115,6 +116,19 @@ def shared_entry(entry: Values) -> dict[str, t.Any]:
     return {**entry, "path": "", "role": "", **own}
 
 
+def without_paths(entry: Values) -> dict[str, t.Any]:
+    """Returns what the roles of hosts and services read of routes: the names, and the request of the uptime check."""
+    if entry["role"] != APP_ROLE:
+        return dict(entry)
+    names = sorted({route["host"] for route in entry["routes"]})
+    return {**entry, "routes": names, "probe": {**entry["probe"], "requests": uptime.request_of(entry)}}
+
+
+def without_routes(values: Values) -> dict[str, t.Any]:
+    apps = values.get("platform_apps") or {}
+    return {**values, "platform_apps": {name: {**apps[name], "routes": []} for name in apps}}
+
+
 def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin: t.Callable[[str], str], now: float) -> dict[str, str]:
     """The fingerprint of each part that can be skipped, from the resolved variables of all ``hosts``.
 
@@ -138,11 +152,13 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     entries = [shared_entry(entry) for entry in catalog.values()]
     program = digest_of_files(code)
     platform = keyed(program, entries, groups, shared)
+    read = [shared_entry(without_paths(entry)) for entry in catalog.values()]
+    system = keyed(program, read, groups, {host: without_routes(values) for host, values in shared.items()})
     common = keyed(program, groups, {host: {**values, "platform_apps": {}} for host, values in shared.items()})
     surroundings = {}
     period = number(first.get("tls_renew_days"), 30) * 86400 / CHECKS_PER_RENEWAL
-    recent = [keyed(platform, now // max(period, 1) - age) for age in range(RECENT_CHECKS)]
-    found = {SYSTEM: platform, SERVICES: recent[0], RECENT: " ".join(recent)}
+    recent = [keyed(system, now // max(period, 1) - age) for age in range(RECENT_CHECKS)]
+    found = {SYSTEM: system, SERVICES: recent[0], RECENT: " ".join(recent)}
     for name, entry in rolled(catalog).items():
         if entry["backup"]["data_name"]:
             near = [each for each in entries if each["name"] in (name, *entry["uses"]) and each["backup"]["data_name"]]
