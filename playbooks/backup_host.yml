@@ -6,13 +6,13 @@
 # Options:
 # - `backup_paused`: `true` stops all backup timers, including the one that removes old snapshots. Set it in the inventory to keep them stopped.
 - name: Provide the backup agent for volumes
-  import_playbook: internal/service.yml
+  import_playbook: internal/provide.yml
   vars:
     service: volume_backup
     service_hosts: "{{ lookup('novacorrente.platform.hosts', 'names', role='novacorrente.platform.volume_backup') }}"
 
 - name: Provide the backups
-  import_playbook: internal/service.yml
+  import_playbook: internal/provide.yml
   vars: {service: backup}
 
 - name: Save the CA on the hosts

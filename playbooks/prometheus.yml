@@ -5,7 +5,7 @@
 
 # Exporters first: a host without one would raise an alert.
 - name: Provide an exporter on each host
-  import_playbook: internal/service.yml
+  import_playbook: internal/provide.yml
   vars:
     service: prometheus
     service_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') if groups['prometheus'] | default([]) else [] }}"
@@ -13,5 +13,5 @@
     tier: exporter
 
 - name: Provide Prometheus and Alertmanager
-  import_playbook: internal/service.yml
+  import_playbook: internal/provide.yml
   vars: {service: prometheus}

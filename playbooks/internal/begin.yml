@@ -14,4 +14,4 @@
       when: lookup('novacorrente.platform.state', 'fact cache')
 
     - name: Check the inventory's hosts, and load the CA
-      ansible.builtin.import_tasks: tasks/begin.yml
+      ansible.builtin.import_tasks: tasks/load.yml

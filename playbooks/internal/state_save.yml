@@ -7,7 +7,9 @@
   tags: [always]
   tasks:
     - name: Save the CA on the hosts
-      ansible.builtin.import_tasks: ../../roles/tls/tasks/state_save.yml
+      novacorrente.platform.rollout_run: {do: save_authority}
+      become: true
+      run_once: true
 
     - name: Keep the reports of a job too
       ansible.builtin.import_tasks: tasks/job_report.yml

@@ -10,8 +10,9 @@
     - name: Issue certificates on the controller
       ansible.builtin.include_role: {name: novacorrente.platform.tls, rolespec_validate: false}
 
-    - name: Save the CA on the hosts
-      ansible.builtin.import_tasks: ../../../roles/tls/tasks/state_save.yml
+    - name: Save the CA on the hosts, before any of them depends on a change
+      novacorrente.platform.rollout_run: {do: save_authority}
+      run_once: true
 
     # The plan decides what a host that does not answer means.
     - name: Let the hosts renew their certificates

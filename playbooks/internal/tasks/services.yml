@@ -19,7 +19,7 @@
       ignore_unreachable: true
 
     - name: Report the certificates that are missing or were not renewed
-      ansible.builtin.import_tasks: ../../../roles/tls/tasks/report.yml
+      ansible.builtin.import_tasks: certificates_report.yml
 
     - name: Say that the site is live
       novacorrente.platform.rollout_run: {do: live}

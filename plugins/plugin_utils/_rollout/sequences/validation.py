@@ -34,7 +34,7 @@ class Validation:
         return [self.loading(validates)] if answer.refused else []
 
     def loading(self, validates: bool) -> Tasks:
-        return Tasks("begin", self.engine.everybody, LOADING, {"validates": validates})
+        return Tasks("load", self.engine.everybody, LOADING, {"validates": validates})
 
     def inspect(self, online: bool = True) -> Calls[list[Work]]:
         """Checks the inventory, and asks the hosts. Ansible asks those that are new or have not answered."""

@@ -5,11 +5,13 @@
     step: begin
     hosts: "{{ __state_hosts }}"
     source: "{{ platform_inventory_source | default('') }}"
-  vars:
+  vars: &hosts
     __state_hosts: "{{ lookup('novacorrente.platform.hosts', 'state hosts') }}"
     begin_validates: "{{ handed.validates | default(rollout_sequence | default('') in ['deployment', 'validation']) }}"
   run_once: true
 
 - name: Load the CA from the hosts
-  ansible.builtin.import_tasks: ../../../roles/tls/tasks/state_load.yml
-  when: begin_loads | default(true)
+  ansible.builtin.include_role:
+    {name: novacorrente.platform.tls, tasks_from: state_load.yml, rolespec_validate: false}
+  when: begin_loads | default(true) and __state_hosts | length > 0
+  vars: *hosts
