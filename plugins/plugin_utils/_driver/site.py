@@ -3,7 +3,6 @@
 
 from __future__ import annotations
 
-import collections
 import concurrent.futures
 import contextlib
 import contextvars
@@ -25,7 +24,7 @@ from .._host.fingerprints import Unchanged
 from .._rollout.engine import Engine
 from .._rollout.inventory.inputs import Inputs
 from .._rollout.inventory.staging import staging_call
-from .._rollout.inventory.variables import Lazy
+from .._rollout.inventory.variables import Facts
 from .._rollout.model import Entry, Plan, Values
 from .._rollout.run.record import Record
 from .._rollout.run.state import Run, selected
@@ -78,12 +77,8 @@ class Site:
         self.threads.shutdown(wait=False, cancel_futures=True)
 
     def new_run(self, record: Record) -> Run:
-        def facts_of(host: str) -> Values:
-            own, skipped = record.facts.setdefault(host, {}), record.unchanged.staged.get(host, {})
-            return collections.ChainMap(own, skipped, self.inventory.hostvars[host])
-
         entries = t.cast(dict[str, Entry], selected(self.inventory.catalog))
-        return Run(entries, Lazy(self.hosts, facts_of), record, off=hosts_off.names())
+        return Run(entries, Facts(self.hosts, record, self.inventory.hostvars), record, off=hosts_off.names())
 
     # Variables
 

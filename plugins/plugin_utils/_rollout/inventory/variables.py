@@ -40,6 +40,18 @@ class Lazy(t.Mapping[str, t.Any]):
         return len(self.names)
 
 
+class Facts(Lazy):
+    """Has by host what the engine has found, then what the staging of unchanged tiers would have, then its variables."""
+
+    def __init__(self, hosts: t.Collection[str], kept: record.Record, hostvars: Values) -> None:
+        super().__init__(hosts, hostvars.__getitem__)
+        self.kept = kept
+
+    def __getitem__(self, host: str) -> Values:
+        own, skipped = self.kept.facts.setdefault(host, {}), self.kept.unchanged.staged.get(host, {})
+        return collections.ChainMap(own, skipped, self.read(host))
+
+
 class Variables:
     def __init__(self, variables: Values, templar: t.Any, loader: t.Any = None) -> None:
         """Only the steps of the collection's own tiers need the ``loader``."""
@@ -73,11 +85,7 @@ class Variables:
         # There are no hosts yet while a playbook is read.
         hostvars, kept = self.raw.get("hostvars"), record.read()
 
-        def facts_of(host: str) -> Values:
-            own, skipped = kept.facts.setdefault(host, {}), kept.unchanged.staged.get(host, {})
-            return collections.ChainMap(own, skipped, self.raw["hostvars"][host])
-
-        facts = {} if hostvars is None else Lazy(self.groups["all"], facts_of)
+        facts = {} if hostvars is None else Facts(self.groups["all"], kept, hostvars)
         dry = self.flag("ansible_check_mode") or self.flag("plan_only")
         entries = t.cast(dict[str, Entry], selected(self.catalog) if facts else {})
         return Run(entries, facts, kept, self.flag("rollout_renews"), dry, hosts_off.names())
