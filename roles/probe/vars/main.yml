@@ -28,7 +28,9 @@ __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | ma
   | map('from_yaml') | combine if __probe_plan.roles else {} }}"
 
 # Where members stop, the report compares the latency with that before. A release that starts beside the old one has its canary for that.
-__probe_stopping: "{{ rollout.plan.tiers | default({}) | dict2items | selectattr('value.roll') | rejectattr('value.starts_first') | list }}"
+__probe_stopping: >-
+  {{ (rollout.plan.tiers | default({})).values() | selectattr('roll') | rejectattr('starts_first')
+     | map(attribute='members') | map('dict2items') | flatten | selectattr('value.state', 'eq', 'changed') | list }}
 __probe_baseline: >-
   {{ [probe_baseline_seconds | int, 7 if __probe_stopping or __probe_hosts_change is defined else 0] | max }}
 # For report.py.
