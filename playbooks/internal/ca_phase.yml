@@ -13,12 +13,12 @@
   tasks:
     - name: Make sure that no host is missing
       ansible.builtin.assert:
-        that: lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | length == 0
+        that: ca_missing | length == 0
         fail_msg: >-
-          {{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | join(', ') }}: not part of this run, or failed in it.
-          A phase must be complete on all hosts
+          {{ ca_missing | join(', ') }}: not part of this run, or failed in it. A phase must be complete on all hosts
           before the next begins. Bring them back, or take them out of the inventory, and run this again.
         quiet: true
+      vars: {ca_missing: "{{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) }}"}
       run_once: true
 
     # What runs against what is wanted, as every converge asks it. Nothing is staged or switched.

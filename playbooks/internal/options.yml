@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Refuses what was given by `-e` or --limit and cannot work. open.yml does the same, before it takes the lock.
+# Refuses what was given by `-e` or --limit and cannot work. The engine does the same before it takes the lock.
 # In: options_needed, names of those that must be given; options_whole, if no host may be missing; options_no_tier, why `tier` must not be given;
 # options_several_tiers, if the playbook checks `tier` itself.
 - name: Begin the run

@@ -121,7 +121,7 @@ class Questions(Inputs):
     def ask_work(self) -> list[Values]:
         """What the engine has handed to Ansible, as playbooks/internal/tasks/work.yml reads it."""
         found: list[Values] = [{"name": each.name, "hosts": each.hosts, **each.options} for each in self.tasks]
-        return found or [{"name": "turns", "hosts": self.managed, "rounds": self.ask_handed()}]
+        return found or [{"name": "turns", "hosts": self.managed, "turns": self.ask_handed()}]
 
     @property
     def tasks(self) -> list[Tasks]:

@@ -7,5 +7,5 @@
     - name: Take each turn
       ansible.builtin.include_role:
         {name: novacorrente.platform.rollout, tasks_from: turn.yml, rolespec_validate: false}
-      loop: "{{ handed.rounds }}"
+      loop: "{{ handed.turns }}"
       loop_control: {loop_var: rollout_planned, label: "{{ rollout_planned.title }}"}

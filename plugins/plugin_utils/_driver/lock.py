@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The platform's lock, as a process takes it that drives a whole run."""
+"""Takes the platform's lock, and renews it while this process drives the run."""
 
 from __future__ import annotations
 
@@ -28,13 +28,13 @@ def request(controller: AnyController, heartbeat: float = HEARTBEAT) -> Answer:
 
 
 def on_hosts(controller: AnyController, roots: t.Mapping[str, str], dry: bool = False) -> Lock:
-    """Call it in the main thread. ``roots`` has platform_root by lock host."""
+    """Returns the lock on ``roots``, which has platform_root by lock host. Call it in the main thread."""
     sessions = {host: controller.session(host) for host in hosts_off.present(roots)}
     return Lock(roots, lambda host, given: sessions[host].module("rollout_lock", given, dry), hosts_off.names())
 
 
 def take(controller: AnyController, lock: Lock, asked: Answer, ended: threading.Event) -> Answer:
-    """Renews it until the run has ``ended``, since a gate may wait for longer than the lock lasts."""
+    """Takes the lock, and renews it until the run has ``ended``, since a gate may wait for longer than the lock lasts."""
     answer = lock.call(asked)
 
     def keep() -> None:

@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Loads plugins in the main process of a run, so that its workers inherit them.
 
 Ansible forks a worker for each task and host. Each would otherwise compile all filters of a collection and parse the documentation of its plugins again.
-
-Private to this collection.
 """
 
 from __future__ import annotations

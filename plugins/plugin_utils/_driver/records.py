@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What follows a rollout: its records on the hosts, and the notification."""
+"""Stores the records of a rollout on the hosts, and notifies people."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from .site import Site
 
 
 def record_converged(site: Site) -> None:
-    """Without this record the next run only takes longer."""
+    """Stores the fingerprints on the hosts. Without them the next run only takes longer."""
     unchanged, arguments = site.run.record.unchanged, {}
     staged = [SURROUNDINGS, *(tier for tier in site.run.catalog if tier not in unchanged.tiers)]
     inspects_all = site.run.record.place.has_handed or changes_record(site)
@@ -30,7 +30,7 @@ def record_converged(site: Site) -> None:
 
 
 def changes_record(site: Site) -> bool:
-    """Whether an application has other volumes or routes than the hosts had noted. Those are part of the system."""
+    """Tells whether an application has other volumes or routes than the hosts had noted. Those are part of the system."""
     deployed = site.context().deployed
     for apps in deployed.running.values():
         for name, noted in apps.items():

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inventory as the engine reads it, and the sessions on its hosts."""
+"""Gives the engine the inventory, and has the sessions on its hosts."""
 
 from __future__ import annotations
 
@@ -83,14 +83,14 @@ class Site:
     # Variables
 
     def register(self, host: str, **facts: t.Any) -> None:
-        """As the keyword `register` of a task does."""
+        """Sets variables of a host, as the keyword `register` of a task does."""
         self.inventory.variable_manager.set_nonpersistent_facts(host, facts)
         self.raw.pop(host, None)
         self.views.clear()
         self.surveyed = None
 
     def variables(self, host: str, *roles: str) -> dict[str, t.Any]:
-        """Those of a task in ``roles``, as templates."""
+        """Returns the variables of a task in ``roles``, as templates."""
         if host not in self.raw:
             self.raw[host] = self.controller.variables(host)
         defaults: dict[str, t.Any] = {}
@@ -108,7 +108,7 @@ class Site:
         return found
 
     def context(self, host: str = "") -> Inputs:
-        """Without a host, that of the first one which the platform manages."""
+        """Returns the inputs of a host, by default of the first one that the platform manages."""
         if host not in self.views:
             self.views[host] = self.inputs(host or [*self.inputs(self.hosts[0]).managed, *self.hosts][0])
         return self.views[host]
@@ -117,13 +117,13 @@ class Site:
         return plain(self.context(host).variables.get(name, default))
 
     def of_run(self, *roles: str, **more: t.Any) -> Inputs:
-        """With the variable `rollout` as it is now."""
+        """Returns inputs with the variable `rollout` as it is now."""
         return self.inputs(self.context().host, *roles, rollout=self.run.record.rollout, **more)
 
     # For the engine
 
     def prepare_staging(self, tier: str) -> None:
-        """Only for an image that validation has found. Another one has to be pushed first."""
+        """Renders a release ahead, if validation has found its image. Another one has to be pushed first."""
         # The engine's own call reports what is wrong.
         with contextlib.suppress(AnsibleError):
             reference = self.context().deployed.applications.outline(tier)["image"]
@@ -139,7 +139,7 @@ class Site:
         return [context.tier_staging(tier, {}), *context.role(tier).checks()]
 
     def note(self, host: str, facts: Values) -> None:
-        """The variables of roles read some of them too."""
+        """Records facts of a host. The variables of roles read some of them too."""
         self.run.record.apply(host, {"facts": facts})
         self.inventory.variable_manager.set_nonpersistent_facts(host, facts)
 

@@ -27,12 +27,6 @@ class Post(t.NamedTuple):
     headers: dict[str, str] = JSON
 
 
-def may_have_channels(raw: Values) -> bool:
-    """From a host's variables as they are written. Their templates may need defaults that only a task has."""
-    names = ("platform_alert_webhook_url", "platform_alert_url", "platform_alert_email_to", "prometheus_channels")
-    return any(raw.get(name) for name in names)
-
-
 def channels(variables: Values) -> list[Values]:
     """Those of prometheus_channels that want rollouts, and those that the variables platform_alert_* stand for."""
     addresses = variables.get("platform_alert_smtp_host") and variables.get("platform_alert_email_to")

@@ -46,7 +46,7 @@ def at_once(generators: t.Sequence[Calls[None]]) -> Calls[None]:
 
 
 class Platform(t.Protocol):
-    """What the engine reads of the inventory. It adds to the record of ``run``."""
+    """Provides what the engine reads of the inventory. It adds to the record of ``run``."""
 
     @property
     def run(self) -> Run: ...
@@ -54,13 +54,13 @@ class Platform(t.Protocol):
     def context(self, host: str) -> Context: ...
 
     def staging(self, tier: str, host: str) -> t.Sequence[Call]:
-        """The call that stages a member, and those that check the release then."""
+        """Returns the call that stages a member, and those that check the release then."""
 
     def note(self, host: str, facts: Json) -> None:
         """Adds to the facts of a host."""
 
     def left_open(self, host: str) -> bool | None:
-        """Whether a dead rollout has left temporary changes there. None if the host has to be asked."""
+        """Tells whether a dead rollout has left temporary changes there. None if the host has to be asked."""
 
     def refused_options(self) -> list[str]:
         """Says what is wrong with the options that the run was given."""
@@ -71,15 +71,15 @@ class Platform(t.Protocol):
         """Compares the fingerprints of the inventory with those on the hosts."""
 
     def plan(self, *objections: str) -> Plan:
-        """The ``objections`` refuse it, beside those that it finds itself."""
+        """Makes the plan. The ``objections`` refuse it, beside those that it finds itself."""
 
     def relatives(self) -> Json:
-        """The keys `relatives`, `orders` and `sharing` of the record."""
+        """Returns the keys `relatives`, `orders` and `sharing` of the record."""
 
 
 @dataclasses.dataclass
 class Engine:
-    """It connects to ``hosts``, and ``keeper`` has the lock, maybe with further ``lock_hosts``."""
+    """Updates the ``tiers`` on their ``hosts``. ``keeper`` has the lock, maybe with further ``lock_hosts``."""
 
     platform: Platform
     tiers: t.Mapping[str, Entry]
@@ -147,7 +147,7 @@ class Engine:
             self.end()
 
     def abort(self) -> Calls[None]:
-        """After an interruption. Calls that are still under way end first, since the repair waits for them."""
+        """Undoes the temporary changes after an interruption, and releases the lock."""
         if "run" not in self.run.record.rollout:
             return
         # Without the lock, what is drained belongs to another rollout.
@@ -228,7 +228,7 @@ class Engine:
         return {host: self.root_of(host) for host in self.lock_hosts or [self.keeper]}
 
     def admit(self, deployed: Json) -> Calls[None]:
-        """The checkout is recorded before any change, since a killed run may leave some of it deployed."""
+        """Checks the checkout, and records it before any change, since a killed run may leave some of it deployed."""
         admitted = yield from ask(kinds.AdmitCheckout(deployed=deployed))
         if self.run.dry:
             self.warnings += filter(None, [admitted.refusal])
@@ -241,7 +241,7 @@ class Engine:
             self.problem(admitted.refusal or answer.message)
 
     def repair(self, host: str, is_open: bool | None) -> Calls[None]:
-        """A host that does not answer is left to the plan."""
+        """Undoes what a dead rollout has left. A host that does not answer is left to the plan."""
         if is_open is None:
             listed = Answer((yield on(host, calls.list_left_open(self.root_of(host)))))
             is_open = bool(listed.output.strip())
@@ -325,7 +325,7 @@ class Engine:
         tiers: t.Iterable[str],
         calls_of: t.Callable[[str, str], t.Sequence[Call]],
     ) -> Calls[None]:
-        """A member without an answer has no state, so the plan refuses."""
+        """Notes what each member answers. One without an answer has no state, so the plan refuses."""
         for tier in tiers:
             if host not in self.tiers[tier]["hosts"]:
                 continue
@@ -435,7 +435,7 @@ class Engine:
         yield from at_once([self.take_in_order(own) for own in by_tier.values()])
 
     def take_in_order(self, own: t.Sequence[Turn]) -> Calls[None]:
-        """Only turns that have ended can stop the later ones. `Run.stopped` takes one that is under way for lost."""
+        """Takes turns until one has failed. `Run.stopped` would take a turn that is under way for lost."""
         for turn in own:
             if turn is own[0] or set(self.run.record.outcomes.values()) <= {DONE}:
                 yield from at_once([self.take(turn, host) for host in turn.hosts])
@@ -484,7 +484,7 @@ class Engine:
                 self.problem(results.not_recorded(tier, host, answer.values))
 
     def report_migrations(self) -> None:
-        """A rollback of the release leaves what a migration has done to the data."""
+        """Says that a rollback of the release leaves what a migration has done to the data."""
         for app in dict.fromkeys(self.run.record.migrated):
             if not self.run.has_passed(app) and self.run.ends() - {DONE}:
                 changed = f"The migration of {app} may have changed the data."
@@ -500,7 +500,7 @@ class Engine:
         yield from self.unlock("left" if outlived else "released", **records)
 
     def clean(self, host: str) -> Calls[None]:
-        """A failure says nothing against the release, so only a run that was asked to clean fails by it."""
+        """Removes unused images. Only a run that was asked to clean fails if that does."""
         context = self.platform.context(host)
         answer = yield from ask(aftermath.cleaning(context, host))
         is_asked = bool(settings_of(context).get("rollout_cleans"))
@@ -511,7 +511,7 @@ class Engine:
             yield kinds.Say(lines=[f"Images removed from {host}: {len(answer.removed)}."])
 
     def unlock(self, state: str = "released", **records: t.Unpack[kinds.LockNotes]) -> Calls[None]:
-        """If the lock host is lost, people have to be notified above all. The next run takes the lock over."""
+        """Releases the lock. If its host is lost, the run still notifies people, and the next one takes over."""
         answer = yield from ask(calls.lock(self.run, state, **records))
         if answer.lost:
             self.warnings.append(f"{self.run.record.rollout['keeper']} cannot be reached, so the lock is not released.")

@@ -64,13 +64,13 @@ def test_a_release_of_the_site_and_its_worker(journey):
     with journey.unnoticed("a release"):
         shown = journey.said("deploy")
     assert len(shown.splitlines()) <= 12, shown
-    assert "Running site.yml" not in shown and "Failed requests: 0 of" in shown, shown
+    assert "Running Ansible" not in shown and "Failed requests: 0 of" in shown, shown
     assert (journey.version(), journey.version("worker")) == (version, version)
 
 
 def test_the_plan_needs_no_playbook(journey):
     done = journey.corrente("plan", "--json")
-    assert json.loads(done.stdout)["plan"]["changes"] == 0 and b"Running plan.yml" not in done.stderr, done.stderr
+    assert json.loads(done.stdout)["plan"]["changes"] == 0 and b"Running Ansible" not in done.stderr, done.stderr
 
 
 def test_a_release_that_fails_only_writes_is_rolled_back_by_the_canary(journey):

@@ -179,7 +179,7 @@ def test_a_restart_replaces_only_the_containers_of_its_tier(notes):
     before = {name: notes.site.container_of(name) for name in ("web", "other")}
     with notes.unnoticed("a restart"):
         shown = notes.said("restart", "other")
-    assert "Restarted in" in shown and "Running rolling_update.yml" not in shown, shown
+    assert "Restarted in" in shown and "Running Ansible" not in shown, shown
     assert [name for name in before if notes.site.container_of(name) != before[name]] == ["other"]
 
 

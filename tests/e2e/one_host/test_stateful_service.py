@@ -98,7 +98,7 @@ def test_a_release_renews_the_recipe_of_the_drill(notes):
     notes.machine.succeed("git", "clean", "--force", "--", "shop.sql", "rows.*")
     notes.edit(change)
     notes.machine.commit(notes.directory)
-    assert "Running site.yml" not in notes.said("deploy")
+    assert "Running Ansible" not in notes.said("deploy")
     stored = notes.site.on_host(f"cat {file}")
     recipe = json.loads(stored)["other"]["recipe"]
     assert name in recipe["replaced"] and f"/etc/{name}" in str(recipe["service"]["volumes"]) and TOKEN not in stored

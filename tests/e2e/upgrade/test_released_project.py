@@ -81,7 +81,7 @@ def test_a_project_of_eeddf71b_keeps_its_databases_timers_and_backups_and_can_re
         databases, old, machine.collections = started(), release(), current
         with visitors.traffic(post, RATE) as traffic:
             shown = corrente("deploy")
-        assert "Running site.yml" in shown and release() != old
+        assert "Running Ansible" in shown and release() != old
         # docs/guides/upgrade.md announces the restart of the one edge host.
         assert "edge: out of service during each restart" in shown, shown
         traffic.assert_one_outage("an upgrade", RATE, RESTART_SECONDS)

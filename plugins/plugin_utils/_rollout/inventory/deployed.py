@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run knows of the applications: what the hosts run, what the inventory asks for, and which are held.
-
-Private to this collection.
-"""
+"""What a run knows of the applications: what the hosts run, what the inventory asks for, and which are held."""
 
 from __future__ import annotations
 

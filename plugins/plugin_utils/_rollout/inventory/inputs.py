@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads what the pure functions of a rollout need from a task's variables, and only when it is asked for.
-
-Private to this collection.
-"""
+"""Reads what the pure functions of a rollout need from a task's variables, and only when it is asked for."""
 
 from __future__ import annotations
 

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the programs of the role probe are given. ``inputs`` has the variables of that role.
-
-Private to this collection.
-"""
+"""What the programs of the role probe are given. ``inputs`` has the variables of that role."""
 
 from __future__ import annotations
 

@@ -2,8 +2,6 @@
 """Reads the variables of a tier's role, and the options that its task files give to a module.
 
 So the options of a gate are written once, for rollouts and for the playbooks that include `gate.yml`.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The call that stages the release of an application on a host. Both drivers use it, so their releases are equal.
-
-Private to this collection.
-"""
+"""Makes the call that stages the release of an application, for the engine and for the role app."""
 
 from __future__ import annotations
 
@@ -19,6 +14,7 @@ from ..._base.release_files import mode_of, rendered
 from ..._base.render import files_of
 from ..._base.values import plain
 from ..._catalog.sources import ROLES, role_variables
+from ..calls.kinds import StageRelease
 from ..model import Values
 from ..steps.calls import Call
 from .inputs import Inputs
@@ -37,9 +33,6 @@ def staging_call(inputs: Inputs, loader: t.Any, tier: str, rollout: Values) -> C
     roles = [os.path.realpath(path) for path in (os.path.join(ROLES, "platform"), APP_ROLE)]
     variables = typed_variables({**variables, "__app_settings": settings}, roles, inputs.templar)
     arguments = {
-        "state": "staged",
-        "tier": tier,
-        "root": inputs.variables["platform_root"],
         "owner": settings["owner"],
         "images": release["images"],
         "hints": own["__app_hints"],
@@ -49,6 +42,6 @@ def staging_call(inputs: Inputs, loader: t.Any, tier: str, rollout: Values) -> C
     }
     if settings["starts_first"]:
         arguments["slots"] = settings["slots"]
-    if tier == inputs.variables["platform_restart"]:
-        arguments["restarted_since"] = rollout.get("started") or time.time()
-    return Call("release", plain(arguments))
+    since = rollout.get("started") or time.time() if tier == inputs.variables["platform_restart"] else None
+    root = str(inputs.variables["platform_root"])
+    return StageRelease(tier=tier, root=root, options=plain(arguments), restarted_since=since)

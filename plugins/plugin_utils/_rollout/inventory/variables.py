@@ -1,7 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A host's variables, with the catalog and the run that follow from them. Private to this collection."""
+"""A host's variables, with the catalog and the run that follow from them."""
 
 from __future__ import annotations
 

@@ -1,10 +1,5 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Extends the probe's plan to every route that is served before or after a rollout. Pure.
-
-Private to this collection.
-"""
+"""Extends the probe's plan to every route that is served before or after a rollout. Pure."""
 
 from __future__ import annotations
 

@@ -1,5 +1,3 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Words a plan: as a table, as sentences for notifications and reports, and in short for a deployment's output."""
 

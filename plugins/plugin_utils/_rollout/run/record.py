@@ -1,11 +1,7 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What has happened in the running rollout. It is one file in the run's directory, to which the tasks add lines.
+"""Records what has happened in the running rollout. It is one file in the run's directory, to which the tasks add lines.
 
 A killed run needs none of it: the next one plans from what the hosts run.
-
-Private to this collection.
 """
 
 from __future__ import annotations

@@ -108,7 +108,7 @@ class DataRollback(DataWork):
 
         def read(host: str) -> Calls[None]:
             for app in [app for app in apps if host in self.reported[app]]:
-                answer = ReleaseAnswer((yield self.reading(app, host)))
+                answer = ReleaseAnswer((yield self.engine.reading(app, host)))
                 if answer.failed:
                     self.engine.warnings.append(f"{app} on {host}: {answer.message}")
                 else:

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a restore and a rollback with data share: the hold, and all that follows the exchange of the data.
-
-Private to this collection.
-"""
+"""Has what a restore and a rollback with data share: the hold, and all that follows the exchange of the data."""
 
 from __future__ import annotations
 
@@ -38,7 +35,7 @@ Causes = dict[str, str]
 
 
 class Stores(t.Protocol):
-    """What these flows read of the inventory. _backup/inventory.py has it."""
+    """Provides what these sequences read of the inventory. _backup/inventory.py has it."""
 
     @property
     def options(self) -> Options: ...
@@ -130,16 +127,13 @@ class DataWork:
         entry = self.run.catalog[name]
         host = holds.with_stand_in(self.stores.catalog, self.hosts)[name]["hosts"][0]
         if name in operation.sets:
-            told = yield self.reading(name, host)
+            told = yield self.engine.reading(name, host)
             app = rollback.histories({name: {host: None if told.get("failed") else told}}, self.run.desired)[name]
             if not (one := app.as_of(operation.sets[name])):
                 self.engine.problem(f"{name} was not started: {told.get('msg') or 'its release is not kept.'}")
                 return []
             self.engine.platform.note(host, {f"{entry['prefix']}_release": {**told, "release": one.releases[host]}})
         return restarts.in_cluster(entry, operation, host)
-
-    def reading(self, name: str, host: str) -> Call:
-        return self.engine.reading(name, host)
 
     def open(self) -> Calls[None]:
         """Lets visitors in, even if a member has not started: the data are whole, and a deployment fixes the rest."""
