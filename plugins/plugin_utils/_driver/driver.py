@@ -84,7 +84,9 @@ class Driver:
         finally:
             self.ended.set()
         self.show_warnings()
-        if not self.site.run.record.place.handed and not self.site.run.record.prober:
+        record = self.site.run.record
+        # A later play of the same run stops a probe that has watched a change.
+        if not record.place.handed and (record.ending or not record.prober):
             self.probe.close()
 
     def show_warnings(self) -> None:

@@ -272,7 +272,7 @@ class Engine:
             reading += [self.read_members(host, waiting, self.staging) for _lane in range(1 + survey.is_first)]
         # The probe starts meanwhile, if all that it will ask for is served already.
         if due and not by_role and all(map(survey.has_member, due)):
-            reading.append(self.start_probe())
+            reading.append(self.start_probe_early())
         yield Together(reading)
         own: dict[str, list[Json]] = {}
         for tier in by_role:
@@ -305,7 +305,7 @@ class Engine:
 
     def recall(self) -> Calls[None]:
         """Chooses the release that each member is rolled back to."""
-        yield Together([self.read_releases(), self.start_probe()])
+        yield Together([self.read_releases(), self.start_probe_early()])
         reported = self.platform.context(self.keeper).reported
         asked = self.flag("rollback_failed_only"), str(self.settings.get("rollback_to") or "")
         chosen, named = rollback.choose(reported, self.run.desired, *asked)
@@ -376,6 +376,11 @@ class Engine:
         yield Planned(plan)
 
     # Rolling
+
+    def start_probe_early(self) -> Calls[None]:
+        """Starts it before the plan shows whether it is needed. Only on the controller can it be discarded then."""
+        if self.settings.get("probe_host", "localhost") == "localhost":
+            yield from self.start_probe()
 
     def start_probe(self) -> Calls[None]:
         """Starts it unless it runs. Nothing reads its measurements until `require_probe` has named a prober."""

@@ -35,6 +35,7 @@ class Settings(t.TypedDict, total=False):
     platform_prometheus_url: str
     platform_prometheus_username: str
     platform_prometheus_password: str
+    probe_host: str
     registry_clean: bool
     resume_apps: str | list[str]
     rollback_to: str

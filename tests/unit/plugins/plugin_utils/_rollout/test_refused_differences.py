@@ -6,7 +6,7 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.refusals import names
 
-BEFORE = b"services:\n  db:\n    command:\n      - serve\n      - --old\n    user: root\n"
+BEFORE = b"services:\n  db:\n    command:\n      - serve\n      - --old\n    hostname: db1\n"
 AFTER = b"services:\n  db:\n    command:\n      - serve\n      - --new\n      - --fast\n    init: true\n"
 
 
@@ -17,7 +17,7 @@ AFTER = b"services:\n  db:\n    command:\n      - serve\n      - --new\n      - 
         ("db.command adds [--new", True),
         ("db.command with --fast", True),
         ("db.command without --old with --new", True),
-        ("db.user without root", True),
+        ("db.hostname without db1", True),
         ("db.init with true", True),
         ("db.command without --new", False),
         ("db.image with --new", False),
