@@ -4,11 +4,13 @@
     python tests/standins/histories.py FIRST_SEED COUNT [PLATFORM]
 
 A step is likely when the state invites it. A history that breaks a promise is shrunk, and printed.
+The PLATFORM `lives` draws histories with a first deployment, a growth or a recovery.
 """
 
 import contextlib
 import copy
 import dataclasses
+import datetime
 import functools
 import logging
 import os
@@ -20,9 +22,9 @@ import tempfile
 import time
 from unittest import mock
 
-from history_backups import Backups
+from history_backups import STORE, Backups
 from history_hosts import CRASHES, ERRS, HALF, MIGRATES, Host
-from history_runs import Attempt, Checkout, Fault
+from history_runs import GRAPH, Attempt, Checkout, Fault
 from simulated_hosts import Broken, promise
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
@@ -42,12 +44,18 @@ PLATFORMS = {
 DRAWN = list(PLATFORMS)
 SINGLETON = "three hosts with a singleton"
 PLATFORMS[SINGLETON] = "abc", {"web": "bc", "beat": "ab"}
+# After the name of a platform: its hosts are empty. In place of that name: any platform, with the steps of LIFE.
+EMPTY, LIVES = ", empty", "lives"
 PLACES = {"web": ("ab", "bc", "abc"), "job": ("a", "b", "c"), "beat": ("a", "c", "ab", "bc", "abc")}
 BAD = (CRASHES, ERRS, HALF)
 INVITED = {"off": ("release", "rollback"), "rollback": ("on", "teammate"), "on": ("deploy", "data"), "data": ("undo",)}
 # The calls at which a fault strikes. The empty word stands for any call.
 WORDS = ("", "", "record", "record", "active", "retired", "proven", "proven", "desired_state", "novacorrente.tier")
 WORDS += ("restored", "platform-backup", "say")
+# The steps that build hosts, each with the most calls that it makes for one host.
+LIFE = {"first": 50, "grow": 60, "recovery": 110}
+LIFE_WORDS = ("", "", "", "tasks", "tasks", "record", "active", "proven")
+RECOVERY_WORDS = ("recovery.json", "ls -d", "held", "platform-backup")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -69,9 +77,9 @@ class World:
     def __init__(self, platform, folder):
         names, placement = PLATFORMS[platform]
         self.owner, self.now, self.runs = f"{os.getuid()}:{os.getgid()}", 2e9, 0
-        self.hosts = {name: Host(self, name, f"{folder}/{name}") for name in names}
-        for host in self.hosts.values():
-            os.makedirs(f"{host.root}/edge/releases")
+        self.folder, self.hosts = folder, {name: Host(self, name, f"{folder}/{name}") for name in names}
+        # The step of LIFE that has to be repeated before the platform serves.
+        self.unfinished = "first"
         self.backups, self.graphs = Backups(), dict.fromkeys(names, 0)
         # The operator's inventory, and the last versions in it that were not bad.
         self.placement, self.versions = dict(placement), dict.fromkeys(placement, "v0")
@@ -105,6 +113,7 @@ class World:
         return self.graphs[host] == self.backups.epoch
 
     def has_started(self, host, container):
+        promise(any(STORE in each.services for each in self.hosts.values()), f"{container.tier} has no store yet.")
         self.started[host, container.project] = self.backups.epoch
 
     def can_lose_host(self):
@@ -118,7 +127,8 @@ class World:
 
     def heal(self):
         for host in self.on if len(self.hosts) > 1 else ():
-            host.heal()
+            if host.is_set_up:
+                host.heal()
 
     # The model
 
@@ -133,6 +143,11 @@ class World:
         """Returns the hosts on which the singleton's command runs."""
         return [host.name for host in self.on if any(each.ticks for each in host.running("beat"))]
 
+    def lacking(self):
+        """Returns the members of the edge and the databases that do not run on the hosts that are on."""
+        tiers = ["edge", STORE, *([GRAPH] if "applier" in self.placement else [])]
+        return [f"{tier} does not run on {host.name}" for host in self.on for tier in tiers if tier not in host.services]
+
     def faults(self, idle=(), removes=True):
         """Returns what is wrong on the hosts that are on, without a look at the record."""
         found = [f"{app} runs {sorted(versions)}" for app, versions in self.running().items() if len(versions) > 1]
@@ -146,6 +161,7 @@ class World:
                     found.append(f"{app} on {host.name} has not exactly one healthy container")
                 elif removes and host.name not in hosts and host.running(app):
                     found.append(f"{app} runs on {host.name} too")
+        found += self.lacking() if removes else []
         can_tick = any(host.name in self.placement.get("beat", "") for host in self.on)
         if can_tick and "beat" not in idle and not self.ticking():
             found.append("beat runs nowhere")
@@ -160,7 +176,7 @@ class World:
                 own = [each for each in host.containers.values() if each.tier == app]
                 if not (own and all(map(host.is_healthy, own))):
                     return found or [("deploy",)]
-        return found
+        return found or [("deploy",)] * bool(self.lacking())
 
     def data_of(self, undo):
         word = undo.split()[-1]
@@ -173,6 +189,7 @@ class World:
         promise(len(self.ticking()) <= 1, f"The singleton runs on {self.ticking()}.")
         for host in self.on:
             for each in host.containers.values():
+                promise(not self.backups.is_lost, f"{each.tier} serves on {host.name} before its data are back.")
                 if each.runs and each.tier != "job" and host.name in self.placement[each.tier]:
                     is_announced = self.started[host.name, each.project] == self.backups.epoch
                     is_whole = not self.backups.is_half
@@ -190,17 +207,28 @@ class World:
 
     def take(self, step):
         """A step that the state does not allow does nothing, so any part of a history is a history."""
-        getattr(self, f"do_{step.name}")(step)
+        if self.allows(step.name):
+            getattr(self, f"do_{step.name}")(step)
         self.heal()
         self.check_members()
         self.check_status()
 
+    def allows(self, name):
+        if not self.unfinished:
+            return name not in ("first", "recovery")
+        if name == "deploy" and self.unfinished == "recovery":
+            # Before the recovery has marked the applications, nothing tells these hosts from a new platform.
+            return not self.backups.is_lost or self.placement.keys() <= self.marked()
+        return name in (self.unfinished, "write", "on")
+
+    def marked(self):
+        return {name for host in self.on for name in self.placement if os.path.exists(f"{host.root}/held/{name}")}
+
     def attempt(self, step, playbook, *given, versions=None, origin="operator", must_succeed=False, **options):
-        checkout = Checkout(self, dict(versions or self.versions), origin, **options)
-        if playbook == "deploy" and step.seed % 2:
-            checkout.skip_converged()
+        inventory = functools.partial(Checkout, self, dict(versions or self.versions), origin, **options)
         must_succeed = must_succeed and not self.backups.trouble
-        made = Attempt(checkout, random.Random(step.seed), step.fault)
+        quick = bool(step.seed % 2)
+        made = Attempt(self, functools.partial(inventory, quick=quick), random.Random(step.seed), step.fault)
         made.drive(getattr(made, playbook)(*given))
         self.backups.trouble, self.advice = "", [] if made.was_killed else made.run.record.advice
         self.withdrawn = None
@@ -210,9 +238,10 @@ class World:
             self.attempted = None
         if made.succeeded:
             # A run only warns of a stopped member if it is about other applications, and of one to remove.
-            left = self.faults(idle=self.placement.keys() - checkout.tiers.keys(), removes=playbook == "deploy")
+            deploys = playbook in ("deploy", "recover")
+            left = self.faults(idle=self.placement.keys() - made.checkout.tiers.keys(), removes=deploys)
             # Only a deployment moves a singleton, and only off a host that was off when it began.
-            if "beat runs nowhere" in left and (playbook != "deploy" or made.has_struck):
+            if "beat runs nowhere" in left and (not deploys or made.has_struck):
                 promise(any("beat " in each for each in made.engine.warnings), "Nobody is told of the singleton.")
                 left.remove("beat runs nowhere")
             promise(not left, f"A run has succeeded, and {left}.")
@@ -224,6 +253,45 @@ class World:
 
     def is_whole(self):
         return len(self.on) == len(self.hosts) and not self.faults()
+
+    def do_first(self, step):
+        made = self.attempt(step, "deploy", must_succeed=len(self.on) == len(self.hosts))
+        self.unfinished = "" if made.succeeded else "first"
+
+    def do_grow(self, step):
+        """Edits the inventory as `corrente grow` does, and deploys. Any later deployment is its repetition."""
+        if len(self.hosts) > 1:
+            return
+        was_whole = self.is_whole()
+        for name in "bc":
+            self.hosts[name], self.graphs[name] = Host(self, name, f"{self.folder}/{name}"), self.backups.epoch
+        self.placement, self.attempted = dict.fromkeys(self.placement, "abc"), None
+        made = self.attempt(step, "deploy", must_succeed=was_whole)
+        promise(not was_whole or made.has_served, "The platform has not served throughout its growth.")
+
+    def do_loss(self, _step):
+        """All hosts are replaced by empty ones. The backup directory is kept."""
+        self.backups.lose()
+        for host in self.hosts.values():
+            host.erase()
+            host.is_on, self.graphs[host.name] = True, self.backups.epoch
+        # The record may have had an undo that was not printed yet.
+        kept = self.backups.newest.union(*map(self.data_of, self.undos))
+        self.writes = [each for each in self.writes if each in kept]
+        self.unfinished, self.known, self.attempted = "recovery", None, None
+        self.advice, self.withdrawn, self.undone = [], None, None
+
+    def do_recovery(self, step):
+        backups = self.backups
+        backups.trouble, was_back, epoch, data = step.detail, not backups.is_lost, backups.epoch, backups.newest
+        made = self.attempt(step, "recover", must_succeed=len(self.on) == len(self.hosts))
+        promise(not was_back or backups.epoch == epoch, "A repeated recovery has replaced data that were back.")
+        if made.succeeded:
+            promise(not backups.is_lost and backups.data >= data, "A recovery has succeeded without the data.")
+            promise(backups.recovery is None or made.has_struck, "recovery.json stays after the recovery.")
+        # No order of calls helps an operator whose run is killed between the last change and the report.
+        if made.succeeded or (made.was_killed and backups.recovery is None and not backups.is_lost):
+            self.unfinished = ""
 
     def do_release(self, step):
         """The ``detail`` is the kind of version. Half of the releases are of all applications."""
@@ -293,7 +361,8 @@ class World:
     def do_restore(self, step):
         self.backups.trouble = step.detail
         moment = random.Random(step.seed).choice(list(self.backups.log))
-        self.attempt(step, "restore", to=str(moment), must_succeed=self.is_whole())
+        written = datetime.datetime.fromtimestamp(moment, datetime.UTC).isoformat()
+        self.attempt(step, "restore", restore_to=written, must_succeed=self.is_whole())
 
     def do_teammate(self, step):
         """From a clone that has the inventory from before the rollback."""
@@ -306,10 +375,12 @@ class World:
             self.command(step, words)
 
     def command(self, step, words):
+        if words[0] == "recover":
+            return self.attempt(step, "recover")
         if words[0] == "restore":
-            return self.attempt(step, "restore", **{words[2].removeprefix("--"): words[3]})
+            return self.attempt(step, "restore", **{words[2].replace("--", "restore_"): words[3]})
         if words[0] != "rollback":
-            return self.attempt(step, "deploy", resume="all" if "resume_apps=all" in words else None)
+            return self.attempt(step, "deploy", resume_apps="all" if "resume_apps=all" in words else None)
         playbook = ("roll_back_data", words[-1]) if "--point" in words else ("roll_back",)
         made = self.attempt(step, *playbook, only="" if "--point" in words else words[1])
         self.write_back(made)
@@ -329,13 +400,15 @@ class World:
         for host in self.on:
             host.enter()
             if "web" not in holds.pages(host.root) and self.running()["web"]:
-                self.writes.append(len(self.writes))
+                self.writes.append(self.tick())
                 self.backups.change({*self.backups.data, self.writes[-1]})
                 return
 
     def recover(self):
         """With all hosts on again, the advice has to lead to health."""
         self.take(Step("on"))
+        if self.unfinished:
+            self.take(Step(self.unfinished))
         self.advice, typed = [], []
         while (advice := self.status()) and len(typed) < 2:
             typed.append(advice[0])
@@ -371,21 +444,45 @@ def next_step(world, last, chance):
     return Step(name, detail, fault, chance.randrange(2**16))
 
 
+def next_in_life(world, last, chance):
+    """Returns a step of LIFE or the loss of all hosts, where the state invites one, or else any other."""
+    if world.unfinished:
+        weights = {world.unfinished: 4, "on": 12 * (len(world.on) < len(world.hosts))}
+        weights.update(write=4 * (last == "recovery"), deploy=2 * (last == "recovery"))
+    else:
+        weights = {"": 4, "grow": 4 * (len(world.hosts) == 1), "loss": 2 * (last != "recovery")}
+    name, fault = chance.choices(list(weights), list(weights.values()))[0], None
+    if not name:
+        return next_step(world, last, chance)
+    if name in LIFE and chance.random() < 0.75:
+        word, count = chance.choice(LIFE_WORDS + RECOVERY_WORDS * (name == "recovery")), len(world.hosts)
+        most = {"": LIFE[name], "tasks": LIFE[name] // 10}.get(word, 4) * (3 if name == "grow" else count)
+        kind = chance.choice(("kill", "kill", "fail", "lose", "drop"))
+        fault = Fault(kind, word, chance.randrange(most), kind != "fail" and chance.random() < 0.5)
+    detail = chance.choice(("",) * 8 + ("refused", "breaks")) if name == "recovery" else ""
+    return Step(name, detail, fault, chance.randrange(2**16))
+
+
 @contextlib.contextmanager
 def laboratory():
-    """Gives a function that makes a platform which has had two releases. Files are in memory if the system allows."""
+    """Gives a function that makes a platform, EMPTY or after two releases. Files are in memory if possible."""
     current, ready = {}, {}
 
     def new_world(platform):
         shutil.rmtree(f"{folder}/now", ignore_errors=True)
+        os.mkdir(f"{folder}/now")
+        if platform.endswith(EMPTY):
+            current["world"] = World(platform.removesuffix(EMPTY), f"{folder}/now")
+            return current["world"]
         if platform not in ready:
             world = current["world"] = World(platform, f"{folder}/now")
-            world.take(Step("deploy"))
+            world.take(Step("first"))
             world.attempted = set()
             for step in (Step("write"), Step("release", MIGRATES), Step("write")):
                 world.take(step)
             ready[platform] = world, shutil.move(f"{folder}/now", f"{folder}/{len(ready)}")
-        shutil.copytree(ready[platform][1], f"{folder}/now", symlinks=True, copy_function=shutil.copy)
+        files = ready[platform][1]
+        shutil.copytree(files, f"{folder}/now", symlinks=True, copy_function=shutil.copy, dirs_exist_ok=True)
         current["world"] = copy.deepcopy(ready[platform][0])
         return current["world"]
 
@@ -434,11 +531,14 @@ def shrunk(fails, steps):
 def try_seed(new_world, seed, platform=""):
     """Returns the shortest form of the seed's history and the promise that it breaks, or nothing."""
     chance, taken = random.Random(seed), []
+    draw = next_in_life if platform == LIVES else next_step
+    if platform == LIVES:
+        platform = chance.choice([*PLATFORMS, *DRAWN[:2]]) + chance.choice(("", "", EMPTY))
     platform = platform or chance.choice(DRAWN)
 
     def steps(world):
         for _number in range(chance.randint(4, 9)):
-            taken.append(next_step(world, taken[-1].name if taken else "", chance))
+            taken.append(draw(world, taken[-1].name if taken else "", chance))
             yield taken[-1]
 
     if not failure_of(new_world, platform, steps):

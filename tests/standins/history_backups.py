@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The store and the backup program of a random history. It follows programs/backup/replacement.py and point_return.py.
+"""The store and the backup program of a random history.
 
+It follows replacement.py, point_return.py and recovering.py in programs/backup.
 The data are a set of the numbers of writes, and of the versions whose migration has touched them.
 """
 
+import datetime
 import json
 import shlex
 import time
@@ -26,9 +28,15 @@ class Backups:
         self.undo = {}
         # What goes wrong in the next exchange: it is `refused` before its first change, or it `breaks`.
         self.trouble = ""
+        # The data of the newest backup, whether the store has lost them, and recovery.json, if there is that file.
+        self.newest, self.is_lost, self.recovery = self.data, False, None
 
     def change(self, data):
         self.data = self.log[time.time()] = frozenset(data)
+        self.newest = self.newest if self.is_half or self.is_lost else self.data
+
+    def lose(self):
+        self.data, self.is_half, self.is_lost, self.epoch = frozenset(), False, True, self.epoch + 1
 
     def at(self, moment):
         return self.log[max(each for each in self.log if each <= moment)]
@@ -42,7 +50,9 @@ class Backups:
         self.change(() if self.is_half else data)
         return not self.is_half
 
-    def answer(self, command):
+    def answer(self, command, given):
+        if "recovery.json" in command:
+            return self.on_notes(command, given)
         if "restoring.json" in command:
             return printed({STORE: {}} if self.is_half else {})
         if "platform-backup " not in command:
@@ -52,10 +62,37 @@ class Backups:
         if words[0] == "point":
             request = json.loads(words[1].removeprefix("--request="))
             return getattr(self, f"point_{request.pop('do')}")(**request)
+        if words[0] == "restore" and "--recovery" in words:
+            return self.recover(words[1 : words.index("--into-place")])
         if words[0] == "restore":
-            moment = self.undo[words[-1]] if "--point" in words else float(words[words.index("--to") + 1])
-            return self.restore(moment, before.partition("ATTEMPT=")[2].strip())
+            return self.restore(self.moment_of(words), before.partition("ATTEMPT=")[2].strip())
         return {}
+
+    def on_notes(self, command, given):
+        if given:
+            self.recovery = json.loads(given)
+        elif "rm -f" in command:
+            self.recovery = self.recovery if None in (self.recovery or {}).values() else None
+        elif self.recovery is not None or "echo '{}'" in command:
+            return printed(self.recovery or {})
+        return {}
+
+    def moment_of(self, words):
+        if "--point" in words:
+            return self.undo[words[-1]]
+        return datetime.datetime.fromisoformat(words[words.index("--to") + 1]).timestamp()
+
+    def recover(self, tiers):
+        """Leaves the tiers alone that an earlier attempt has brought back."""
+        if self.trouble == "refused":
+            return {"failed": True, "msg": "Nothing was changed."}
+        notes = self.recovery or {}
+        if not notes.get(STORE):
+            if not self.exchange(self.newest):
+                return {"failed": True, "msg": "It is partly restored."}
+            self.is_lost = False
+        self.recovery = {**notes, **{tier: notes.get(tier) or time.time() for tier in tiers}}
+        return {"stdout": "Restored."}
 
     def restore(self, moment, attempt):
         if self.trouble == "refused":

@@ -7,6 +7,7 @@ A container behaves as its version's name says. tests/e2e shows that real hosts 
 import dataclasses
 import json
 import pathlib
+import shutil
 import threading
 import time
 import types
@@ -16,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation, stored
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import model, starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 from ansible_collections.novacorrente.platform.plugins.modules import desired_state, rollout_lock
 from ansible_collections.novacorrente.platform.programs.watch.fence import Fence
 
@@ -53,8 +55,17 @@ class Host:
     def __init__(self, world, name, root):
         self.world, self.name, self.root = world, name, str(root)
         self.is_on = True
+        self.erase()
+
+    def erase(self):
+        """Leaves a server on which nothing is installed."""
+        shutil.rmtree(self.root, ignore_errors=True)
         # By name, which is also that of its Compose project.
         self.containers = {}
+        # The edge and the databases only have a release, by tier, and the last one that has passed.
+        self.services, self.proven = {}, {}
+        # Whether it has Docker and the healer, and the fingerprints of the last deployment that succeeded.
+        self.is_set_up, self.fingerprints = False, {}
 
     def enter(self):
         """Makes this host the one that the product's code runs on."""
@@ -70,7 +81,31 @@ class Host:
         self.enter()
         return bool(holds.marks() or holds.pages(self.root))
 
+    def members(self):
+        """Returns the folders of platform_root that have a current release."""
+        return [*self.services, *(name for name in self.world.placement if Releases(self.root, name).link("current"))]
+
     # Modules
+
+    def service(self, state, tier, release="", **_more):
+        """Answers as the module release does. simulated_clusters.py has what can go wrong in a cluster."""
+        if not self.is_set_up:
+            return {"failed": True, "msg": "The Docker engine does not answer on this host."}
+        if state == "staged":
+            pathlib.Path(self.root, tier, "releases").mkdir(parents=True, exist_ok=True)
+        elif state == "active":
+            self.services[tier] = release
+        elif state == "reverted" and tier in self.proven:
+            self.services[tier] = self.proven[tier]
+        elif state == "proven":
+            self.proven[tier] = self.services[tier]
+        return self.staged(tier, release)
+
+    def staged(self, tier, release):
+        current = self.services.get(tier, "")
+        state = model.CURRENT if current == release else model.CHANGED if current else model.NEW
+        proven = [{"set": "run-0001", "release": self.proven[tier]}] if tier in self.proven else []
+        return {"state": state, "release": release, "current": current, "proven": proven}
 
     def release(self, state, **given):
         self.enter()
@@ -88,9 +123,10 @@ class Host:
         except docker.EngineError as error:
             return {"failed": True, "msg": str(error)}
 
-    def rollout_lock(self, **given):
-        pathlib.Path(self.root, "journal").mkdir(exist_ok=True)
-        return rollout_lock.act(f"{self.root}/journal/lock.json", {**LOCK, **given}, False)
+    def rollout_lock(self, dry, **given):
+        if not dry:
+            pathlib.Path(self.root, "journal").mkdir(parents=True, exist_ok=True)
+        return rollout_lock.act(f"{self.root}/journal/lock.json", {**LOCK, **given}, dry)
 
     def status(self):
         self.enter()
@@ -112,7 +148,8 @@ class Host:
     def boot(self):
         """As programs/watch/before_docker.py. The engine starts what ran when the host went off."""
         self.is_on, fence = True, self.fence()
-        fence.hold_singletons(fence.learn())
+        if self.is_set_up:
+            fence.hold_singletons(fence.learn())
         for name, each in self.containers.items():
             each.runs = each.runs and not fence.cause(each.labels)
             self.restart(name)
@@ -132,6 +169,8 @@ class Host:
     # Docker
 
     def docker(self, *words, environment=None, timeout=None):
+        if not self.is_set_up:
+            return docker.Answer(docker.NOT_STARTED, "", "docker is not installed")
         lines = getattr(self, f"docker_{words[0]}")(list(words[1:]))
         return docker.Answer(0, "\n".join(lines or ()), "")
 

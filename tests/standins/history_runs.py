@@ -1,32 +1,37 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""One run in a random history: the real engine, lock and flows, in the order of their playbooks, with one fault."""
+"""One command in a random history: the real sequences and the real lock, with one fault."""
 
 import dataclasses
 import functools
-import json
+import os
+import pathlib
 import re
+import shlex
 
+from cluster_simulation import HostContext
 from history_backups import STORE
 from history_hosts import ERRS, HALF, MIGRATES
-from simulation import UNCHANGED, VARIABLES
+from simulated_playbooks import ON_CONTROLLER, Playbook, Stores
+from simulation import VARIABLES, Platform
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, encode_payload
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.stored import Fence
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds, stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host import fingerprints
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.requests import CONTROLLER
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import majority
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members, plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, selected
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_rollback import DataRollback
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.restore import Restore
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, results
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.survey import Survey
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls
 
 GRAPH = "neo4j"
 APPS = {
@@ -45,9 +50,10 @@ class Killed(Exception):
 
 @dataclasses.dataclass(frozen=True)
 class Fault:
-    """The ``kind`` is kill, lose (the host goes off) or drop (its connection). It comes before a call, or ``after``.
+    """The ``kind`` is kill, fail, lose (the host goes off) or drop (its connection).
 
-    That call is the one with the ``number``, among those whose description has the ``word``.
+    It comes before a call, or ``after``. That call is the one with the ``number``, among those whose description has
+    the ``word``. Tasks that are handed to Ansible are described as `tasks NAME`.
     """
 
     kind: str
@@ -77,52 +83,45 @@ def payload_of(version, host):
     return encode_payload([TreeFile("release/compose.yml", f"{version} {host}".encode(), "0444")])
 
 
-class Conductor(Engine):
-    """Takes the steps that have task files too, as Ansible does."""
+class Checkout(Platform):
+    """An inventory, as one play reads it. One that is ``quick`` skips the applications that have not changed.
 
-    def perform(self, at):
-        if not at.step.hook:
-            return (yield from super().perform(at))
-        result = yield calls.Call("hook", {"name": at.step.hook, "tier": at.step.tier}, host=at.host)
-        self.run.record.apply(at.host, results.events(at, result, self.run.record, 0))
-        return result
+    With ``needs_all`` no roll call finds the hosts that are off. The keywords are further variables.
+    """
 
-    def conduct(self, phase):
-        yield from phase()
-        while self.run.record.place.handed:
-            # Each task reads the record from its file.
-            self.run.record = Record.from_dict(json.loads(json.dumps(self.run.record.as_dict())))
-            for together in self.run.record.place.handed:
-                yield from self.take_round(together)
-            yield from phase()
-
-
-class Checkout:
-    """An inventory, as the engine and the flows of a restore read it."""
-
-    def __init__(self, world, versions, origin, only="", to="", resume=None, point=""):
-        self.world, self.versions, self.origin = world, versions, origin
+    # pylint: disable-next=super-init-not-called
+    def __init__(self, world, versions, origin, only="", quick=False, needs_all=False, **variables):
+        self.world, self.versions, self.origin, self.is_quick = world, versions, origin, quick
         self.catalog = catalog_of("".join(world.hosts), tuple(world.placement.items()))
-        self.hosts = [name for name, host in world.hosts.items() if host.is_on]
-        self.options, self.resumes = Options(confirm="test", tier=STORE, to=to, point=point), resume
+        self.hosts = [name for name, host in world.hosts.items() if host.is_on or needs_all]
         off = [name for name in world.hosts if name not in self.hosts]
         self.run = Run(selected(self.catalog), {name: {} for name in world.hosts}, Record(), off=off)
         self.tiers = selected(self.catalog, only)
-        self.sharing = dict.fromkeys(versions, {"apps": list(versions), "data": {STORE: ["web"]}})
-        for name in self.run.catalog.keys() - versions.keys():
-            self.skip(name, dict.fromkeys(world.hosts, UNCHANGED))
+        self.variables = {**VARIABLES, "groups": {"backup": self.hosts}, "__platform_prometheus": [], **variables}
+        self.variables.update(backup_home="/backup", rollback_app="web", __rollout_backup_seconds=60)
+        options = Options.read({"restore_confirm": "test", **variables}.get)
+        sharing = dict.fromkeys(versions, {"apps": list(versions), "data": {STORE: ["web"]}})
+        self.data = Stores(self.catalog, options, sharing, off)
+        # By host, what validation has found there, before the lock.
+        self.inspected = {}
 
-    def skip(self, name, staged):
-        self.run.record.unchanged.tiers.append(name)
-        for host, told in staged.items():
-            self.run.facts[host][f"{self.catalog[name]['prefix']}_release"] = told
+    # Validation
 
-    def skip_converged(self):
-        """As validation does, from each host's own files and before the lock."""
-        for name, version in self.versions.items():
-            staged = {host: self.converged(self.world.hosts[host], name, version) for host in self.run.present(name)}
-            if staged and all(staged.values()):
-                self.skip(name, staged)
+    def inputs(self, tier):
+        """Returns a tier's version. The release of a service follows from its hosts."""
+        return self.versions.get(tier) or "".join(self.world.hosts)
+
+    def inspect(self, host):
+        apps = [name for name in self.versions if Releases(host.root, name).own_paths()]
+        stored = host.fingerprints.keys() & {SYSTEM, SERVICES}
+        parts = {part: {"inputs": host.fingerprints[part], "tiers": [], "apps": apps} for part in stored}
+        for name, release in host.services.items():
+            if host.proven.get(name) == release:
+                parts[name] = {"inputs": release, "staged": host.staged(name, release)}
+        for name, version in self.versions.items() if self.is_quick else ():
+            if staged := self.converged(host, name, version):
+                parts[name] = {"inputs": version, "staged": staged}
+        self.inspected[host.name] = {"members": host.members(), "apps": apps, "parts": parts}
 
     def converged(self, host, name, version):
         releases = Releases(host.root, name)
@@ -135,69 +134,54 @@ class Checkout:
 
     # For the engine
 
+    def survey(self):
+        members = {host: found["members"] for host, found in self.inspected.items()}
+        is_first = all(members.get(host) == [] for host in self.hosts)
+        return Survey(members, is_first, leftovers=leftovers(self.catalog, self.inspected))
+
+    def unchanged(self):
+        """As Inputs.unchanged."""
+        wanted, seen, out_of_line = {}, {}, self.run.out_of_line()
+        system = dict.fromkeys((SYSTEM, SERVICES), f"{list(self.world.hosts)} {self.world.placement}")
+        for host, found in self.inspected.items():
+            wanted[host] = {**system, **{entry["name"]: self.inputs(entry["name"]) for entry in self.run.hosted(host)}}
+            seen[host] = {name: part for name, part in found["parts"].items() if name not in out_of_line}
+        present = {name: {**entry, "hosts": self.run.present(name)} for name, entry in self.run.catalog.items()}
+        held = self.run.held([self.variables.get("resume_apps")])
+        found = fingerprints.skipped(present, wanted, seen, "", held=held)
+        for host, facts in found.staged.items():
+            self.note(host, facts)
+        return found
+
     def context(self, host):
-        more = {"platform_root": self.world.hosts[host].root, "groups": {"backup": self.hosts}}
-        more["__platform_prometheus"] = []
-        return Context(self, {**VARIABLES, **more, "resume_apps": self.resumes})
+        found = HostContext(self, host)
+        found.variables = {**self.variables, "platform_root": self.world.hosts[host].root}
+        return found
 
     def staging(self, tier, host):
-        version = self.versions[tier]
+        version = self.inputs(tier)
+        if tier not in self.versions:
+            return [calls.Call("release", {"state": "staged", "tier": tier, "release": version})]
         given = {"payload": payload_of(version, host), "images": [f"r/{tier}:{version}"]}
         given["slots"] = {"a": 8001, "b": 8002} if tier == "web" else None
         return [calls.Call("release", {"state": "staged", "tier": tier, **given})]
 
-    def note(self, host, facts):
-        self.run.facts[host].update(facts)
-
     def left_open(self, _host):
         return False
 
-    def reported(self):
-        return members.without_hosts(members.collected(self.tiers, self.run.facts), self.run.off)
-
-    def plan(self, *given):
-        if given and isinstance(given[0], list):
-            found = stores.backups(self.catalog, lambda _name: True, lambda _host, _name: None)
-            return stores.restore_plan(self.catalog, found, *given, self.run.off)
-        gates = {tier: answer for (tier, _host), answer in self.run.record.gates.items()}
-        return plan.plan(self.tiers, self.reported(), gates, {}, {}, objections=given)
-
     def relatives(self):
-        return {"sharing": {} if self.run.back_to else self.sharing}
-
-    # For a restore
-
-    def logins(self, _tiers):
-        return {}
-
-    def users(self, tiers, only):
-        return holds.users(self.catalog, tiers, only, {})
-
-
-@dataclasses.dataclass
-class Context:
-    checkout: Checkout
-    variables: dict
-    run = property(lambda self: self.checkout.run)
-    origin = property(lambda self: self.checkout.origin)
-    reported = property(lambda self: self.checkout.reported())
-
-    def flag(self, _name, default=False):
-        return default
-
-    def application(self, name):
-        return calls.Application(dict.fromkeys(self.checkout.catalog[name]["hosts"], "192.0.2.1"), 30, 60, False)
+        return {"sharing": {} if self.run.back_to else self.data.sharing}
 
 
 class Attempt:
-    """``order`` is a random generator, which decides between calls that are due together."""
+    """``inventory`` makes the Checkout of a play. ``order`` is a random generator, for calls that are due together."""
 
-    def __init__(self, checkout, order, fault=None):
-        self.world, self.checkout, self.order, self.fault = checkout.world, checkout, order, fault
-        hosts = checkout.hosts
-        self.engine = Conductor(checkout, checkout.tiers, hosts, hosts[0], False, True, list(self.world.hosts))
-        self.engine.hands_over = True
+    def __init__(self, world, inventory, order, fault=None):
+        self.world, self.inventory, self.order, self.fault = world, inventory, order, fault
+        self.checkout = self.engine = None
         self.seen, self.has_struck, self.was_killed = 0, False, False
+        # Whether `web` had a running member after each call, on any host.
+        self.has_served = True
 
     @property
     def run(self):
@@ -205,42 +189,40 @@ class Attempt:
 
     @property
     def succeeded(self):
-        return not self.was_killed and self.run.succeeded()
+        return not self.was_killed and self.engine.has_succeeded
 
     # The playbooks
 
-    def deploy(self):
-        engine = self.engine
-        if (yield from engine.open(deploys=True)):
-            yield from engine.read_and_plan(engine.stage())
-            yield from engine.conduct(engine.roll)
-            yield from engine.resume()
-            yield from self.remove_leftovers()
-            yield from engine.finish()
-            yield from engine.close()
+    def play(self, sequence, facts=(), **variables):
+        self.checkout = checkout = self.inventory(**variables)
+        for host in checkout.hosts:
+            checkout.note(host, facts)
+        hosts = checkout.hosts
+        self.engine = Playbook(checkout, checkout.tiers, hosts, hosts[0], False, True, list(self.world.hosts))
+        yield from self.engine.play(sequence, checkout.data)
 
-    def remove_leftovers(self):
-        for app, hosts in self.world.placement.items():
-            for host in self.checkout.hosts:
-                if host not in hosts and self.run.succeeded() and Releases(self.engine.root_of(host), app).own_paths():
-                    answer = yield calls.Call("release", {"state": "removed", "tier": app}, host=host)
-                    if answer.get("failed"):
-                        self.engine.problem(f"{app} was not removed from {host}.")
+    def deploy(self):
+        return self.play("deployment")
 
     def roll_back(self):
-        self.engine.hands_over = False
-        yield from self.engine.roll_back()
+        return self.play("rollback")
 
     def restore(self):
-        yield from self.work_on_data(Restore, home="/backup")
+        return self.play("restore", restore_tier=STORE)
 
     def roll_back_data(self, point):
-        yield from self.work_on_data(DataRollback, app="web", point=point, sharing=self.checkout.sharing)
+        return self.play("rollback with data", rollback_point=point)
 
-    def work_on_data(self, kind, **given):
-        if (yield from self.engine.open()):
-            yield from self.engine.conduct(kind(self.engine, self.checkout, self.checkout.hosts[0], **given).sequence)
-            yield from self.engine.close()
+    def recover(self):
+        """Has the plays of playbooks/disaster_recovery.yml."""
+        shared = {"needs_all": True, "__recovery_holds": True}
+        yield from self.play("recovery", **shared)
+        if self.succeeded:
+            tiers = ",".join(stores.restorable(self.checkout.data.backups))
+            options = {"restore_to": "newest", "restore_safety_copy": False, "restore_recovers": True}
+            yield from self.play("restore", restore_tier=tiers, **options, **shared)
+        if self.succeeded:
+            yield from self.play("end of recovery", {"restore_done": self.run.record.result}, **shared)
 
     # The calls
 
@@ -258,18 +240,22 @@ class Attempt:
         if call.module == "say":
             return self.make("", "say", lambda: self.world.hear(call.arguments["lines"]))
         if call.module == "rollout_lock":
-            return self.lock(dict(call.arguments))
+            return self.lock(call.dry, dict(call.arguments))
+        if call.module in ON_CONTROLLER:
+            return self.make("", call.module, lambda: self.on_controller(call.module, **call.arguments))
         if call.module == "clock":
-            self.world.waited += call.arguments["wait"]
-        if not call.host or call.module == "alert_silence":
-            return {}
+            self.world.waited += call.arguments.get("wait", 0)
+            return {"time": self.world.now}
+        if call.host in ("", CONTROLLER) or call.module == "alert_silence":
+            return PASS if call.module.endswith("_gate") else {}
         word = call.arguments.get("state") or call.arguments.get("name") or call.module or call.command
+        word = f"tasks {word}" if call.module == "tasks" else word
         return self.make(call.host, word, lambda: self.on_host(self.world.hosts[call.host], call))
 
-    def lock(self, given):
+    def lock(self, dry, given):
         def ask(host, options):
             word = "record" if options.get("desired") else "lock"
-            return self.make(host, word, lambda: self.world.hosts[host].rollout_lock(**options))
+            return self.make(host, word, lambda: self.world.hosts[host].rollout_lock(dry, **options))
 
         if given["state"] == "taken":
             given.update(self.world.new_holder())
@@ -287,6 +273,7 @@ class Attempt:
             kind = "drop"
         answer = (work() or {}) if not kind or fault.after else None
         world.check_members()
+        self.has_served &= any(each.running("web") for each in world.hosts.values())
         self.has_struck |= bool(kind)
         if kind == "kill":
             raise Killed
@@ -294,18 +281,62 @@ class Attempt:
             world.hosts[host].is_on = False
         if self.order.random() < 0.02:
             world.heal()
+        if kind == "fail":
+            return {"failed": True, "msg": "It has failed."}
         return dict(LOST) if kind else answer
+
+    def on_controller(self, name, online=False, **_more):
+        checkout = self.checkout
+        hosts = [self.world.hosts[host] for host in checkout.hosts]
+        if name == "inspect" and online:
+            for host in hosts:
+                if host.is_on and host.is_set_up:
+                    checkout.inspect(host)
+            return {"unasked": [host for host in checkout.hosts if host not in checkout.inspected]}
+        if name == "findings" and self.engine.gone:
+            return {"failed": True, "msg": "A host could not be asked."}
+        for host in hosts if name == "converged" else ():
+            if host.is_on and host.name not in self.engine.gone:
+                host.fingerprints = self.run.record.unchanged.record.get(host.name, host.fingerprints)
+        return {}
 
     def on_host(self, host, call):
         if call.module == "release":
-            return host.release(**call.arguments)
+            return (host.release if call.arguments["tier"] in APPS else host.service)(**call.arguments)
         if call.module == "desired_state":
             return host.desired_state(call.dry, **call.arguments)
-        if call.module in ("app_gate", "app_command", "hook"):
+        if call.module in ("app_gate", "app_command", "hook", "tasks"):
             return getattr(self, call.module)(host, **call.arguments)
-        if stopped := re.search(r"label=novacorrente\.tier=(\w+)", call.command):
+        return PASS if call.module.endswith("_gate") else self.shell(host, call.command, call.given)
+
+    def shell(self, host, command, given):
+        if stopped := re.search(r"label=novacorrente\.tier=(\w+)", command):
             return host.docker_stop([each.project for each in host.running(stopped[1])])
-        return self.world.backups.answer(call.command) if "backup" in call.command else {}
+        if command.startswith("ls -d "):
+            return {"stdout": "\n".join(f"{host.root}/{name}/current" for name in host.members())}
+        if command == f"test -d {host.root}/journal":
+            return {"failed": not os.path.isdir(f"{host.root}/journal"), "msg": ""}
+        if f"{holds.HELD}/" in command or holds.PAGE in command:
+            return self.change_marks(command.replace(holds.HELD, f"{host.root}/held"))
+        return self.world.backups.answer(command, given) if "backup" in command else {}
+
+    def change_marks(self, command):
+        """Does what holds.closing and holds.unmarking say."""
+        for path in map(pathlib.Path, re.findall(r": > (\S+)", command)):
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text("")
+        for name in shlex.split(command)[2:] if command.startswith("rm -f ") else ():
+            pathlib.Path(name).unlink(missing_ok=True)
+
+    def tasks(self, host, name, systems=(), left=None, **_more):
+        """Does what matters here of playbooks/internal/tasks."""
+        if name == "ask_hosts":
+            self.checkout.inspect(host)
+        host.is_set_up |= name == "hosts" and host.name in systems
+        for app in left[host.name]["members"] if name == "remove_apps" and host.name in left else ():
+            if (answer := host.release("removed", tier=app)).get("failed"):
+                return answer
+        return {}
 
     def app_gate(self, host, tier, phase, peers, **_more):
         if phase in ("preflight", "before"):

@@ -8,6 +8,8 @@ tests/e2e shows that real hosts do what this model does.
 import dataclasses
 import re
 
+from simulated_playbooks import ON_CONTROLLER
+
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile, stored
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import model
@@ -263,6 +265,8 @@ class World:
     # Calls
 
     def answer(self, call):
+        if call.module in ON_CONTROLLER:
+            return {}
         if stopped := re.search(r"label=novacorrente\.tier=(\w+)", call.command):
             self.members[stopped[1], call.host].keep_only("")
         if call.command:
@@ -326,6 +330,9 @@ class World:
         self.holder = "" if state == "released" else run
         self.desired = stored.newest(self.desired, desired or {})
         return {"run": run, "since": self.runs, "desired": self.desired}
+
+    def on_tasks(self, _host, _dry, **_):
+        return {}
 
     def on_checkout(self, _host, _dry, deployed):
         return {"checkout": {"run": self.holder}, "replaces": deployed}

@@ -11,26 +11,23 @@ import json
 import re
 import shlex
 
-from history_runs import Conductor
 from simulated_hosts import PASS, promise
+from simulated_playbooks import ON_CONTROLLER, PASSWORD, Playbook, Stores
 from simulation import Platform
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile, stored
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, Desired, Host, ReleaseSet
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds, stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import LOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import selected
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_rollback import DataRollback
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.restore import Restore
 
 # The call fails. Its connection drops before it, or during it. It is made, and its host answers no more.
 # The controller is killed before it, or during it. What has begun on a host goes on there.
 FAULTS = ("fail", "drop", "cut", "hang", "kill", "kill after")
-BACKUP_HOST, EDGE, PASSWORD = "d", "d", "the-password"
+BACKUP_HOST, EDGE = "d", "d"
 GROUPS = {"app": ["a", "b"], "ops": ["a"], **dict.fromkeys(("edge", "backup", "mongodb", "redis", "neo4j"), ["d"])}
 APPS = {
     "web": {"image": "r/web:1", "hosts": "app", "port": 80, "routes": ["/"], "uses": ["mongodb"]},
@@ -135,6 +132,8 @@ class World:
     def answer(self, call):
         promise(PASSWORD not in repr(call), "a login is in a command")
         promise(call.host not in self.off, "a host that is off was called")
+        if call.module in ON_CONTROLLER:
+            return {}
         if call.module:
             return getattr(self, f"do_{call.module}")(call.host, call.dry, **call.arguments) or {}
         if "platform-backup " in call.command:
@@ -207,7 +206,7 @@ class World:
     def do_say(self, *_given, **_more):
         """The histories follow the printed undo."""
 
-    do_cleanup = do_diagnostics = do_journal = do_say
+    do_cleanup = do_diagnostics = do_journal = do_tasks = do_say
 
     # The backup program
 
@@ -265,48 +264,24 @@ class World:
         self.at_work = []
 
 
-@dataclasses.dataclass
-class Stores:
-    options: Options
-    off: list
-    catalog = property(lambda _self: catalog())
-
-    def plan(self, tiers, only):
-        found = stores.backups(catalog(), lambda _name: True, lambda _host, _name: None)
-        return stores.restore_plan(catalog(), found, tiers, only, self.off)
-
-    def logins(self, tiers):
-        return dict.fromkeys(tiers, PASSWORD)
-
-    def users(self, tiers, only):
-        return holds.users(catalog(), tiers, only, {})
-
-
 class Attempt:
     """One run of a playbook. The ``fault`` comes at the call with the number ``at``."""
 
     def __init__(self, world, playbook, options, fault="", at=-1, in_check_mode=False):
         self.world, self.fault, self.at, self.calls, self.was_killed = world, fault, at, [], False
         platform = Platform(selected(catalog()), "", world.off)
-        self.run, self.engine = platform.run, Conductor(platform, platform.tiers, platform.hosts, "a", probes=False)
-        self.run.dry, self.engine.hands_over, world.rolls_back = in_check_mode, True, playbook == "roll_back"
-        given = self.engine, Stores(Options(confirm="test", to="newest", **options), world.off), BACKUP_HOST
-        if world.rolls_back:
-            work = DataRollback(*given, in_check_mode, app="web", point="", sharing={"web": SHARING})
-        else:
-            work = Restore(*given, in_check_mode, home="/srv/backup", sharing={"web": SHARING})
+        platform.variables.update(backup_home="/srv/backup", rollback_app="web")
+        self.run, self.engine = platform.run, Playbook(platform, platform.tiers, platform.hosts, "a", probes=False)
+        self.run.dry, world.rolls_back = in_check_mode, playbook == "roll_back"
+        data = Stores(catalog(), Options(confirm="test", to="newest", **options), {"web": SHARING}, world.off)
+        played = self.engine.play("rollback with data" if world.rolls_back else "restore", data)
         try:
-            due = advance(Branch(self.play(work)), None, lambda _news: 0)
+            due = advance(Branch(played), None, lambda _news: 0)
             while due:
                 branch, call = due.pop(0)
                 due += advance(branch, self.make(call), lambda _news: 0)
         except Killed:
             self.was_killed = True
-
-    def play(self, work):
-        if (yield from self.engine.open()):
-            yield from self.engine.conduct(work.sequence)
-            yield from self.engine.close()
 
     def make(self, call):
         world, fault = self.world, self.fault if len(self.calls) == self.at else ""

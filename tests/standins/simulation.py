@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Drives the rollout engine against simulated_hosts.py, with a fault at one call, and runs it again."""
+"""Runs a deployment or a rollback against simulated_hosts.py, with a fault at one call, and runs it again."""
 
 import dataclasses
 import functools
@@ -7,16 +7,17 @@ import random
 import typing as t
 
 from simulated_hosts import BAD, ERRS, World, promise
+from simulated_playbooks import Playbook
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import LockAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members, plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.survey import Survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls
 
 # The call fails. Its connection drops before it. It is made, and its host answers no more.
@@ -68,6 +69,8 @@ class Platform:
     """An inventory that wants one ``release`` of all applications."""
 
     origin = "this checkout"
+    # Whether the hosts and their services are as the inventory describes them.
+    is_set_up = True
 
     def __init__(self, catalog, release, off=()):
         self.release = release
@@ -101,6 +104,16 @@ class Platform:
     def left_open(self, _host):
         return None
 
+    def refused_options(self):
+        return []
+
+    def survey(self):
+        return Survey({host: [entry["name"] for entry in self.run.hosted(host)] for host in self.hosts})
+
+    def unchanged(self):
+        systems = self.hosts if self.is_set_up else []
+        return dataclasses.replace(self.run.record.unchanged, systems=systems, services=self.is_set_up)
+
     @property
     def reported(self):
         return members.without_hosts(members.collected(self.tiers, self.run.facts), self.run.off)
@@ -112,6 +125,12 @@ class Platform:
     def relatives(self):
         apps = [name for name, entry in self.tiers.items() if entry["kind"] == "application"]
         return {"sharing": dict.fromkeys(apps, {"apps": apps, "data": {"volumes": ["web/files"]}})}
+
+
+class WithChangedHosts(Platform):
+    """Ansible has to set up the hosts and their services too."""
+
+    is_set_up = False
 
 
 @dataclasses.dataclass
@@ -132,16 +151,19 @@ class Attempt:
     lacks_point: bool = False
     # Makes the engine's Platform from a catalog, a release and the hosts that are off.
     inventory: t.Callable = Platform
+    engine: Playbook | None = None
 
     def run(self, release, off=()):
         """Without a release it is a rollback. Returns the engine's Run."""
         platform = self.inventory(self.world.catalog, release, off)
-        engine = Engine(platform, platform.tiers, platform.hosts, platform.hosts[0])
+        self.engine = Playbook(platform, platform.tiers, platform.hosts, platform.hosts[0])
         self.world.unreached = set(off)
-        self.drive(engine.deploy() if release else engine.roll_back(), engine)
+        self.drive(self.engine.play("deployment" if release else "rollback"))
+        # Ansible ends a play that has no host left.
+        self.is_killed |= self.engine.gone == set(platform.hosts)
         return platform.run
 
-    def drive(self, generator, engine):
+    def drive(self, generator):
         order = random.Random(self.seed)
         due = advance(Branch(generator), None, lambda _news: 0)
         while due:
@@ -152,8 +174,8 @@ class Attempt:
             self.check_migration(call, answer)
             if fault == "interrupt":
                 if call.module == "rollout_lock" and call.arguments["state"] == "taken":
-                    engine.note_lock(LockAnswer(answer))
-                self.drive(engine.abort(), engine)
+                    self.engine.note_lock(LockAnswer(answer))
+                self.drive(self.engine.abort())
             if fault in ("kill", "kill after", "interrupt"):
                 self.is_killed = True
                 return
@@ -197,7 +219,7 @@ class Attempt:
 def check_ending(attempt, run, release):
     """What must hold after any run that came to its end."""
     world = attempt.world
-    if run.succeeded() and release:
+    if attempt.engine.has_succeeded and release:
         promise(world.running() == {release}, "A run has succeeded, and another release runs.")
     if attempt.fault in ("drop", "hang", "sleep") and release and release not in BAD:
         was_reverted = any(call.arguments.get("state") == "reverted" for call in attempt.made)
@@ -219,10 +241,10 @@ def check_ending(attempt, run, release):
         promise(world.is_tidy(), "The run has left a drain or its lock.")
 
 
-def simulate(platform, release, seed, fault="", number=-1, then=None):
+def simulate(platform, release, seed, fault="", number=-1, then=None, inventory=Platform):
     """A run with a fault, then one without. That is of the same release, or of ``then``. Returns the first attempt."""
     world = World(catalog_of(platform), ["web"] if platform == "stop first" else [])
-    first = Attempt(world, seed, fault, number)
+    first = Attempt(world, seed, fault, number, inventory=inventory)
     run = first.run(release)
     if first.is_killed:
         promise(fault != "interrupt" or world.is_tidy(), "Ctrl-C has left a drain or the lock.")
@@ -231,7 +253,7 @@ def simulate(platform, release, seed, fault="", number=-1, then=None):
 
     wanted = release if then is None else then
     if fault and (wanted or world.running() != {"older"} or not world.is_tidy()):
-        again = Attempt(world, seed + 1)
+        again = Attempt(world, seed + 1, inventory=inventory)
         run = again.run(wanted)
         check_ending(again, run, wanted)
 

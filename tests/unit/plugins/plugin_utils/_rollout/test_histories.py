@@ -115,11 +115,11 @@ def a_catch_up_is_a_release(patch):
 
 
 def the_graph_is_rebuilt_after_the_gates(patch):
-    def generator(self):
+    def phases(self):
         rebuilding = [self.engine.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
-        yield from self.engine.proceed([self.first_stage, self.start, *rebuilding, self.open])
+        return [self.replace, self.start, *rebuilding, self.open]
 
-    patch.setattr(DataWork, "sequence", generator)
+    patch.setattr(DataWork, "phases", phases)
     patch.setattr(restarts, "waits_for_rebuild", lambda _run, _name, _host: False)
 
 

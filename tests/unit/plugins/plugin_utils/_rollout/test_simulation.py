@@ -8,11 +8,13 @@ import simulation
 from simulated_hosts import CRASHES, ERRS, FAIL, UNMIGRATED, UNREADY, Broken, Member
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import leave_alone
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import engine
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProgramAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import updating
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import aftermath
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.survey import Survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, results, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import release, turns
 
@@ -20,6 +22,8 @@ ROLLBACK = ""
 KILLS = ("kill", "kill after", "hang")
 AROUND = {"rollout_lock taken", "rollout_lock renewed", "rollout_lock released", "command", "app_gate preflight"}
 AROUND |= {"probe_program start", "probe_program baseline", "probe_program stop", "desired_state"}
+AROUND |= {"load_authority", "save_authority", "escrow", "report"}
+DEPLOYS = {"inspect", "findings", "checkout", "push", "release staged", "app_command", "converged"}
 SWITCH = {"release active", "app_gate after", "haproxy_server drained", "haproxy_server ready"}
 PASSED = {"release retired", "app_gate final", "release proven"}
 
@@ -36,8 +40,8 @@ def kinds_of(made):
 @pytest.mark.parametrize(
     ("wanted", "covered"),
     [
-        ("new", {"checkout", "cleanup", "release staged", "app_command", *SWITCH, *PASSED}),
-        (ERRS, {"checkout", "release staged", "app_command", *SWITCH, "diagnostics", "release reverted"}),
+        ("new", {*DEPLOYS, "cleanup", *SWITCH, *PASSED}),
+        (ERRS, {*DEPLOYS - {"converged"}, *SWITCH, "diagnostics", "release reverted"}),
         (ROLLBACK, {"release reported", "app_copy recall", *SWITCH, *PASSED}),
     ],
     ids=["a release", "a failed release", "a rollback"],
@@ -62,6 +66,17 @@ def test_other_releases(platform, wanted, call):
     assert call in kinds_of(simulation.with_every_fault(platform, wanted))
 
 
+@pytest.mark.parametrize("platform", ["one host", "three hosts"])
+def test_every_fault_in_a_run_that_hands_tasks_to_ansible(platform):
+    inventory = simulation.WithChangedHosts
+    made = simulation.simulate(platform, "new", 0, inventory=inventory).made
+    handed = [number for number, call in enumerate(made) if call.module == "tasks"]
+    assert {made[number].arguments["name"] for number in handed} == {"certificates", "hosts", "services"}
+    for number in handed:
+        for fault in simulation.FAULTS:
+            simulation.simulate(platform, "new", 0, fault, number, inventory=inventory)
+
+
 @pytest.mark.parametrize("seed", range(3))
 def test_applications_that_are_updated_in_parallel(seed):
     made = simulation.with_every_fault("two applications", "new", seed, faults=("fail", "kill after"))
@@ -83,30 +98,36 @@ def test_a_seed_decides_the_order_of_calls():
 
 def test_a_rollback_that_its_test_found_unsafe_warns_and_goes_on():
     world = simulation.World(simulation.catalog_of("one host"), [])
-    platform = simulation.Platform(world.catalog, ROLLBACK)
-    driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
-    simulation.Attempt(world, 0).drive(driven.roll_back(), driven)
-    assert world.running() == {"older"} and "NOT safe. `corrente rollback --with-data`" in driven.warnings[0]
+    attempt = simulation.Attempt(world, 0)
+    attempt.run(ROLLBACK)
+    assert world.running() == {"older"} and "NOT safe. `corrente rollback --with-data`" in attempt.engine.warnings[0]
+
+
+class Recovering(simulation.Platform):
+    """The hosts are empty, and a recovery holds `web`."""
+
+    def __init__(self, *given):
+        super().__init__(*given)
+        leave_alone(self.run.record.unchanged, self.tiers["web"], {})
+        for host, facts in self.run.record.unchanged.staged.items():
+            self.note(host, facts)
+
+    def survey(self):
+        return Survey(dict.fromkeys(self.hosts, ()), is_first=True)
 
 
 def test_a_first_deployment_does_not_stage_an_application_that_a_recovery_holds():
-    world = simulation.World(simulation.catalog_of("two applications"), [])
-    platform, attempt = simulation.Platform(world.catalog, "new"), simulation.Attempt(world, 0)
-    platform.run.record.unchanged.tiers.append("web")
-    driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
-    attempt.drive(driven.stage_first(["web", "api"]), driven)
-    assert sorted((call.host, call.arguments["tier"]) for call in attempt.made) == [("a", "api"), ("b", "api")]
-    assert driven.run.record.staged == ["api"]
+    attempt = simulation.Attempt(without_members(), 0, inventory=Recovering)
+    assert attempt.run("new").succeeded()
+    staged = [call for call in attempt.made if call.arguments.get("state") == "staged"]
+    assert sorted((call.host, call.arguments["tier"]) for call in staged) == [("a", "api"), ("b", "api")]
 
 
 @pytest.mark.parametrize("hosts", ["one host", "three hosts"])
 @pytest.mark.parametrize(("wanted", "outcome"), [("new", "succeeded"), (ERRS, "rolled_back")])
 def test_the_entry_page_learns_what_became_of_a_release(hosts, wanted, outcome):
     world = simulation.World(simulation.catalog_of(hosts), [])
-    platform = simulation.Platform(world.catalog, wanted)
-    driven = engine.Engine(platform, platform.tiers, platform.hosts, "a")
-    simulation.Attempt(world, 0).drive(driven.deploy(), driven)
-    (found,) = list(aftermath.releases(driven.run).values())
+    (found,) = list(aftermath.releases(simulation.Attempt(world, 0).run(wanted)).values())
     assert wanted in found["image"] and found["outcome"] == outcome
 
 

@@ -14,9 +14,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.cal
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.requests import Call, ask, on
 
 # The files that may name the alias Values, because they decode JSON or read Ansible's variables.
-DECODING = "calls/answers calls/requests model run/state steps/context steps/steps"
-# TEMPORARY: not converted yet.
-UNTYPED = "engine inventory/.* planning/(members|plan|plan_text|refusals) run/(place|record) sequences/data_work"
+DECODING = "calls/answers calls/requests model planning/members planning/plan run/place steps/steps"
+READING = "inventory/(deployed|inputs|roles|staging|variables|watched_routes) run/state steps/context"
 
 
 def test_the_type_of_an_application_has_the_keys_that_are_read_and_derived():
@@ -27,7 +26,7 @@ def test_the_type_of_an_application_has_the_keys_that_are_read_and_derived():
 
 
 def test_only_code_that_decodes_names_the_alias_of_any():
-    root, allowed = pathlib.Path(_rollout.__file__).parent, f"{DECODING} {UNTYPED}".replace(" ", "|")
+    root, allowed = pathlib.Path(_rollout.__file__).parent, f"{DECODING} {READING}".replace(" ", "|")
     naming = [path for path in root.rglob("*.py") if re.search(r"\bValues\b", path.read_text())]
     assert [path for path in naming if not re.fullmatch(allowed, str(path.relative_to(root).with_suffix("")))] == []
 
