@@ -92,9 +92,12 @@ class Recovery(DataWork):
         return {host: re.findall(f"([^/]+)/{name}", said.output) for host, said in answers.items() if not said.failed}
 
     def read_notes(self) -> Calls[Notes]:
-        """Returns what an earlier attempt has restored."""
+        """Returns what an earlier attempt has restored. Ends the run if the backup host does not tell."""
         command = f"cat {self.file(self.backup_host)} 2>/dev/null || true"
-        return (yield from ask(kinds.BackupCommand(command, host=self.backup_host, reads=True))).document or {}
+        answer = yield from ask(kinds.BackupCommand(command, host=self.backup_host, reads=True))
+        if answer.failed:
+            self.engine.end(f"{self.backup_host}: {answer.message}")
+        return answer.document or {}
 
     def waiting_for(self, notes: Notes) -> list[str]:
         return self.stores.users(holds.not_whole((), notes), self.stores.options.only)
@@ -182,6 +185,11 @@ class Recovery(DataWork):
         if not (yield from self.change(self.backup_hosts, stopping)):
             return
         running, before = (yield from self.having("current")), (yield from self.read_notes())
+        # Without an answer, data that are back would count as lost.
+        if absent := [host for host in self.hosts if host not in running]:
+            self.engine.end(f"{', '.join(absent)} cannot be reached. A recovery needs all hosts.")
+        if not self.run.succeeded():
+            return
         tiers, now = self.stores.options.tiers, (yield from ask(kinds.Clock())).time
         notes = stores.record_of(stores.recovery(self.stores.backups, running, before, tiers, now), before, tiers, now)
         file = self.file(self.backup_host)
@@ -215,7 +223,7 @@ class Recovery(DataWork):
             self.engine.end("The data were not restored, see above. What is not back gets no backup. Run this again.")
             return []
         waiting = self.waiting_for((yield from self.read_notes()))
-        free = [name for name in self.applications if name not in waiting]
+        free = [name for name in self.applications if name not in waiting and self.run.succeeded()]
         yield from self.change(self.hosts, lambda _host: holds.unmarking(free))
         return [Tasks("facts", self.hosts, options={"as_root": True})]
 
@@ -225,9 +233,9 @@ class Recovery(DataWork):
         def removing(host: str) -> str:
             return f"if ! grep -qs null {self.file(host)}; then rm -f {self.file(host)}; fi"
 
-        if (yield from self.change(self.backup_hosts, removing)):
-            report = self.run.facts[self.backup_host]["restore_done"]["stdout"]
-            yield kinds.Say(lines=report.splitlines(), plain=True)
+        # A failure would invite a repetition, which replaces the data again. The backup host removes it after a day.
+        yield from self.run_on(self.backup_hosts, removing, reads=False)
+        yield kinds.Say(lines=self.run.facts[self.backup_host]["restore_done"]["stdout"].splitlines(), plain=True)
 
     # The rebuild
 
