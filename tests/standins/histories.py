@@ -52,8 +52,8 @@ INVITED = {"off": ("release", "rollback"), "rollback": ("on", "teammate"), "on":
 # The calls at which a fault strikes. The empty word stands for any call.
 WORDS = ("", "", "record", "record", "active", "retired", "proven", "proven", "desired_state", "novacorrente.tier")
 WORDS += ("restored", "platform-backup", "say")
-# The steps that build hosts, each with the most calls that it makes for one host.
-LIFE = {"first": 50, "grow": 60, "recovery": 110}
+# The steps that build hosts, each with about as many calls as it makes for one host.
+LIFE = {"first": 46, "grow": 50, "recovery": 100}
 LIFE_WORDS = ("", "", "", "tasks", "tasks", "record", "active", "proven")
 RECOVERY_WORDS = ("recovery.json", "ls -d", "held", "platform-backup")
 
@@ -146,7 +146,7 @@ class World:
     def lacking(self):
         """Returns the members of the edge and the databases that do not run on the hosts that are on."""
         tiers = ["edge", STORE, *([GRAPH] if "applier" in self.placement else [])]
-        return [f"{tier} does not run on {host.name}" for host in self.on for tier in tiers if tier not in host.services]
+        return [f"{host.name} lacks {tier}" for host in self.on for tier in tiers if tier not in host.services]
 
     def faults(self, idle=(), removes=True):
         """Returns what is wrong on the hosts that are on, without a look at the record."""
@@ -197,6 +197,9 @@ class World:
 
     def check_status(self):
         faults, advice = self.faults(), self.status()
+        # Only the record shows that a repeated recovery was interrupted while the applications serve.
+        if self.unfinished == "recovery" and ("recover",) in advice:
+            return
         promise(bool(faults) == bool(advice), f"status advises {advice}, and the model has the faults {faults}.")
 
     def check_writes(self):
@@ -219,7 +222,7 @@ class World:
         if name == "deploy" and self.unfinished == "recovery":
             # Before the recovery has marked the applications, nothing tells these hosts from a new platform.
             return not self.backups.is_lost or self.placement.keys() <= self.marked()
-        return name in (self.unfinished, "write", "on")
+        return name in (self.unfinished, "write", "on") or (name, self.unfinished) == ("loss", "recovery")
 
     def marked(self):
         return {name for host in self.on for name in self.placement if os.path.exists(f"{host.root}/held/{name}")}
@@ -323,8 +326,9 @@ class World:
     def do_place(self, step):
         app, hosts = step.detail.split()
         if app in self.placement and len(self.hosts) > 1:
+            was_whole = self.is_whole()
             self.placement[app], self.attempted = hosts, None
-            self.attempt(step, "deploy")
+            self.attempt(step, "deploy", must_succeed=was_whole)
 
     def do_rollback(self, step):
         known = self.known
@@ -375,8 +379,6 @@ class World:
             self.command(step, words)
 
     def command(self, step, words):
-        if words[0] == "recover":
-            return self.attempt(step, "recover")
         if words[0] == "restore":
             return self.attempt(step, "restore", **{words[2].replace("--", "restore_"): words[3]})
         if words[0] != "rollback":

@@ -9,9 +9,12 @@ from history_runs import Fault
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.singletons import TAKEOVER_SECONDS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import intent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import with_data
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_work import DataWork
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.recovery import Recovery
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.set_up import SetUp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import restarts
 from ansible_collections.novacorrente.platform.programs.watch.fence import Fence
 
@@ -176,3 +179,61 @@ def test_the_histories_find_a_fault_that_is_put_back(monkeypatch, put_back):
         put_back(monkeypatch)
         assert histories.failure_of(new_world, "three hosts with a graph", steps)
         assert seed in SEEDS and histories.try_seed(new_world, seed)
+
+
+def test_random_histories_with_a_first_deployment_a_growth_or_a_recovery():
+    assert list(histories.failures(range(24), histories.LIVES)) == []
+
+
+ONE, GRAPH = "one host", "three hosts with a graph"
+FIRST, GROW, DISASTER, RECOVERY, WRITE = map(Step, ("first", "grow", "loss", "recovery", "write"))
+
+
+def struck(name, kind, word, number=0, after=False):
+    return Step(name, fault=Fault(kind, word, number, after))
+
+
+# The data are back, and visitors write to them, when the recovery is killed.
+ALMOST = [DISASTER, struck("recovery", "kill", "proven", 2), WRITE]
+LIVES = {
+    "a whole life": (ONE + histories.EMPTY, [FIRST, WRITE, GROW, MIGRATION, WRITE, DISASTER, RECOVERY, MIGRATION]),
+    "a first set-up fails": (GRAPH + histories.EMPTY, [struck("first", "fail", "tasks hosts")]),
+    "a new host is lost during its set-up": (ONE, [struck("grow", "lose", "tasks hosts", 1), WRITE]),
+    "a deployment before the data are back": (ONE, [DISASTER, struck("recovery", "kill", "chown"), DEPLOY]),
+    "the restore of a recovery breaks": (GRAPH, [DISASTER, Step("recovery", "breaks"), DEPLOY]),
+    "a second loss during the recovery": (ONE, [*ALMOST, DISASTER]),
+    "a repeated recovery gets no list of members": (ONE, [*ALMOST, struck("recovery", "drop", "ls -d", 1)]),
+    "a repeated recovery cannot read its notes": (ONE, [*ALMOST, struck("recovery", "drop", "recovery.json", 1)]),
+    "the removal of the notes gets no answer": (ONE, [DISASTER, struck("recovery", "drop", "grep -qs", after=True)]),
+}
+
+
+@pytest.mark.parametrize(("platform", "steps"), LIVES.values(), ids=LIVES)
+def test_known_lives(platform, steps):
+    with histories.laboratory() as new_world:
+        assert not histories.failure_of(new_world, platform, steps)
+
+
+def nothing(*_given):
+    yield from ()
+
+
+def forgetting(recovery):
+    return lambda found, running, _before, *more: recovery(found, running, {}, *more)
+
+
+@pytest.mark.parametrize(
+    ("owner", "name", "faulty", "steps", "broken"),
+    [
+        (Recovery, "hold_by_marks", nothing, [DISASTER], "before its data are back"),
+        (stores, "recovery", forgetting(stores.recovery), ALMOST, "replaced data that were back"),
+        (SetUp, "changed", [], [GROW], "Docker engine does not answer"),
+        (SetUp, "remove_leftovers", nothing, [GROW, Step("place", "web ab")], "was moved off this host"),
+    ],
+    ids=["no hold", "the notes are forgotten", "no set-up", "no removal"],
+)
+def test_the_lives_find_a_fault_in_the_sequences(monkeypatch, owner, name, faulty, steps, broken):
+    with histories.laboratory() as new_world:
+        new_world(ONE)
+        monkeypatch.setattr(owner, name, faulty)
+        assert broken in histories.failure_of(new_world, ONE, steps)
