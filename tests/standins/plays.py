@@ -22,6 +22,28 @@ HERE: dict[str, t.Any] = {"ansible_connection": "local", "ansible_become": False
 NOWHERE: dict[str, t.Any] = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
 PASSWORD = "a password of thirty characters"
 
+# Ansible's main process imports each callback beside a playbook, and its workers inherit what that has changed.
+PHASES = """
+from ansible.plugins.callback import CallbackBase as CallbackModule
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import sequences
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.sequences import *
+
+known = sequences.phases_of
+sequences.phases_of = lambda name, site, engine: ({phases}) if name == "own" else known(name, site, engine)
+{more}
+"""
+
+
+def sequence(name: str, **variables: t.Any) -> dict[str, t.Any]:
+    """The play that goes on with a sequence of the engine."""
+    given = {"rollout_sequence": name, "rollout_goes_on": True, **variables}
+    return {"import_playbook": str(REPOSITORY / "playbooks/internal/run.yml"), "vars": given}
+
+
+def own_sequence(phases: str, more: str = "") -> dict[str, str]:
+    """The files that define the sequence "own". `phases` is an expression as in _driver/sequences.py."""
+    return {"callback_plugins/own_sequence.py": PHASES.format(phases=phases, more=more)}
+
 
 def write_files(home: pathlib.Path, files: t.Mapping[str, t.Any]) -> None:
     """Text as it is, anything else as JSON, which Ansible reads as YAML."""

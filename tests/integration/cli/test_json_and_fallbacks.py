@@ -19,20 +19,17 @@ from unittest import mock
 from corrente import installation, main
 installation.prepare(pathlib.Path.cwd())
 installation.load_ansible()
-from corrente.direct import ending, operations
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.sequences import phases_of
+from corrente.direct import driving, ending
 
-def inspect(site, validated, lenient):
-    site.run.record.unchanged.record = {"node1": {"blog": "a fingerprint"}}
-    return operations.inspection.Inspected([], "")
-
-def run(driver, flow):
+def run(driver, sequence):
     site = driver.site
-    found = {"flow": flow.__name__, "tiers": list(driver.engine.tiers), "dry": site.run.dry}
-    found.update(restarts=site.value("platform_restart"), records=site.run.record.unchanged.record)
+    phases = [phase.__name__ for phase in phases_of(sequence, site, driver.engine)]
+    found = {"rolls": "forward" in phases, "tiers": list(driver.engine.tiers), "dry": site.run.dry}
+    found.update(restarts=site.value("platform_restart"), records="record_converged" in phases)
     print(json.dumps(found))
-    return site.run.plan
 
-operations.inspection.inspect, operations.Driver.run, ending.end = inspect, run, mock.Mock()
+driving.Driver.run, ending.end = run, mock.Mock()
 main.main()
 """
 
@@ -101,14 +98,14 @@ def test_doctor_lists_its_checks(machine, tmp_path):
 @pytest.mark.parametrize(
     ("verb", "given"),
     [
-        ("restart", {"flow": "deploy", "dry": False, "restarts": "shop"}),
-        ("plan", {"flow": "compare", "dry": True, "restarts": ""}),
+        ("restart", {"rolls": True, "dry": False, "restarts": "shop"}),
+        ("plan", {"rolls": False, "dry": True, "restarts": ""}),
     ],
 )
 def test_a_run_of_one_tier_leaves_the_others_alone_and_unrecorded(machine, verb, given):
     done = run(machine, verb, "shop", program=(sys.executable, "-c", SET_UP), PYTHONPATH=str(REPOSITORY / "cli"))
     assert done.returncode == 0, done.stderr
-    assert json.loads(done.stdout) == {**given, "tiers": ["shop"], "records": {}}
+    assert json.loads(done.stdout) == {**given, "tiers": ["shop"], "records": False}
 
 
 @pytest.mark.parametrize("verb", ["status", "releases", "backups", "update --check", "logs a", "blocked", "preview list"])

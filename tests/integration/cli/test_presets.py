@@ -36,9 +36,9 @@ def plan_of(children, app):
     return {"changes": len(why), "text": f"{app}: {why}", "tiers": {app: {"members": {"node1": {"why": why}}}}}
 
 playbooks.play = lambda _project, name, *_words, **_variables: played.append(name)
-rollback.Children = lambda inventory: mock.MagicMock(
-    **{"__enter__.return_value": mock.Mock(inventory=inventory, project=inventory.project)}
-)
+rollback.Children = lambda inventory: mock.MagicMock(**{
+    "__enter__.return_value": mock.Mock(inventory=inventory, project=inventory.project, needs_playbook=str, silent=list)
+})
 rollback.plan_of, rollback.releases.ask_hosts = plan_of, lambda _project: ([], [])
 rollback.release_of = lambda _project, app: hosts[app][len(played)]
 rollback.choice_of = lambda *_given: {"releases": hosts, "done": False, "text": "", "point": {"name": "p"}}

@@ -165,11 +165,21 @@ def test_only_the_image_whose_files_have_changed_is_built_again(later: Owner) ->
 
 
 @pytest.mark.rare
-def test_a_playbook_that_imports_site_for_another_purpose_builds_nothing(later: Owner) -> None:
+def test_a_playbook_that_deploys_for_another_purpose_builds_nothing(later: Owner) -> None:
     write_files(later.project, {"examples/pipeline/source/api/app/new.py": ""})
-    imported = {"import_playbook": str(REPOSITORY / "playbooks/site.yml"), "vars": {"__site_makes_nothing": True}}
+    imported = {"import_playbook": str(REPOSITORY / "playbooks/internal/deploy.yml")}
     write_files(later.home, {"own.yml": [imported]})
     assert VALID in later.play(playbook=f"{later.home}/own.yml")[1] and not later.builds()
+
+
+def test_a_run_with_another_tag_validates_and_deploys_nothing(later: Owner) -> None:
+    """A deployment would fail at the lock, since no host can be reached."""
+    before = later.files()
+    code, shown = later.play("--tags", "other")
+    assert (code, shown.count(VALID), "changed: [" in shown) == (0, 1, False), shown
+    assert later.files() == before and not later.builds() and not list(later.project.rglob("ca.key"))
+    code, shown = later.play("--tags", "other", "-e", "platform_time_zone=Mars/Base")
+    assert code == 2 and "ERROR " in shown and "platform_time_zone" in shown, shown
 
 
 def test_a_lost_secret_is_refused_unless_another_file_has_it(later: Owner) -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A change of secrets: real Redis, and the playbook. A play that records its variables stands in for site.yml."""
+"""A change of secrets: real Redis, and the playbook. A play that records its variables stands in for a deployment."""
 
 from __future__ import annotations
 
@@ -84,8 +84,9 @@ def test_one_command_walks_the_steps_and_resumes(tmp_path: pathlib.Path, store: 
     write_files(
         machine.project, {"prod/hosts.yml": {"all": {"children": groups, "vars": {"platform_apps": {"shop": app}}}}, "site.yml": SITE, "password": PASSWORD}
     )
-    for name in ("rotate_secrets.yml", "internal/secret_step.yml", "internal/begin.yml"):
-        write_files(machine.project, {name: (REPOSITORY / "playbooks" / name).read_text().replace("../../roles", f"{REPOSITORY}/roles")})
+    for name in ("rotate_secrets.yml", "internal/secret_step.yml", "internal/begin.yml", "internal/tasks/load.yml"):
+        write_files(machine.project, {name: (REPOSITORY / "playbooks" / name).read_text()})
+    write_files(machine.project, {"internal/deploy.yml": SITE})
     machine.environment.update(ANSIBLE_VAULT_IDENTITY_LIST="platform@password", PLATFORM_VAULT_PASSWORD_FILE=f"{machine.project}/password")
     if store == "sops":
         if not shutil.which("sops"):

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import base64
+import errno
 import io
 import json
 import os
@@ -13,11 +14,12 @@ import subprocess
 import tarfile
 import typing as t
 
-import jinja2
 import pytest
 import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from plays import HERE, NOWHERE, PASSWORD, REPOSITORY, run_playbook, write_files
+from plays import HERE, NOWHERE, PASSWORD, own_sequence, run_playbook, sequence, write_files
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.escrow import NotEncrypted, local_file
 
 KEEPERS = ("keeper1", "keeper2")
 SECRETS = {"backup_encryption_password": "Z" * 40, "platform_ca_passphrase": "of the CA", "vault_become_password": "of sudo"}
@@ -69,17 +71,13 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Site:
     def play(hosts: str, task: dict[str, t.Any]) -> dict[str, t.Any]:
         return {"hosts": hosts, "gather_facts": False, "tasks": [task]}
 
-    close = yaml.safe_load((REPOSITORY / "playbooks/internal/close.yml").read_text(encoding="utf-8"))[0]
-    (records,) = (task for task in close["tasks"] if "escrow" in task["name"])
-
-    def closed(*before: dict[str, t.Any]) -> dict[str, t.Any]:
-        return {**close, "hosts": "all", "become": False, "tasks": [*before, records]}
-
     outcome = {"novacorrente.platform.rollout_run": {"do": "record", "problem": "It is slow.", "stops": "api"}}
     escrow = {"ansible.builtin.include_role": role}
     look = {"ansible.builtin.raw": f"ls {site.home}/keeper1/escrow > {site.home}/before"}
-    plays = [play("backup", escrow), play("keeper1", escrow), closed(), play("keeper1", look), closed(outcome)]
-    write_files(site.home, {"play.json": plays})
+    closed, stored = sequence("own"), [play("backup", escrow), play("keeper1", escrow)]
+    plays = [*stored, closed, play("keeper1", look), play("app1", outcome), closed]
+    # The end of a rollout, up to its report.
+    write_files(site.home, {"play.json": plays, **own_sequence("Ending(engine).phases()[:-1]")})
     site.play(site.home / "play.json", site.home / "inventory")
     return site
 
@@ -109,19 +107,21 @@ def test_an_escrow_that_is_current_is_not_touched_and_one_that_is_not_the_newest
     assert kept.read_bytes() == whole
 
 
-def test_what_a_full_disk_left_does_not_count_as_escrow(tmp_path: pathlib.Path) -> None:
-    tasks = yaml.safe_load((REPOSITORY / "roles/backup/tasks/escrow.yml").read_text(encoding="utf-8"))
-    (encrypt,) = (task["ansible.builtin.command"] for task in tasks if "ansible.builtin.command" in task)
-    kept, program, full = tmp_path / "escrow-1.age", tmp_path / "age", tmp_path / "full"
-    program.write_text(f'#!/bin/sh\nfor word; do case "$word" in --output=*) echo part >"${{word#*=}}" ;; esac; done\ntest ! -e {full}\n')
-    program.chmod(0o755)
-    names = {"__backup_escrow_local": kept, "platform_pki_dir": tmp_path, "backup_escrow_recipient": "age1"}
-    command = [jinja2.Template(word).render(names) for word in encrypt["argv"]]
-    for is_full in (True, False):
-        full.touch() if is_full else full.unlink()
-        done = subprocess.run(command, env={"PATH": f"{tmp_path}:{os.environ['PATH']}"}, check=False)
-        assert (bool(done.returncode), kept.exists()) == (is_full, not is_full)
-    assert [path.name for path in tmp_path.glob("escrow-*")] == [kept.name]
+def test_what_a_full_disk_left_does_not_count_as_escrow(tmp_path, monkeypatch):
+    def fill_disk(path, content):
+        path.write_text(content[:2].decode())
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
+    write_files(tmp_path, {"bin/age": "#!/bin/sh\necho part\nexit 1\n"})
+    with pytest.raises(NotEncrypted):
+        local_file(str(tmp_path), "secrets", "age1")
+    write_files(tmp_path, {"bin/age": "#!/bin/sh\necho whole\n"})
+    with monkeypatch.context() as full, pytest.raises(OSError, match="No space"):
+        full.setattr(pathlib.Path, "write_bytes", fill_disk)
+        local_file(str(tmp_path), "secrets", "age1")
+    kept = local_file(str(tmp_path), "secrets", "age1")
+    assert (list(tmp_path.glob("escrow-*")), kept.read_text()) == ([kept], "whole\n")
 
 
 def test_an_inventory_comes_back_from_escrow(site: Site) -> None:

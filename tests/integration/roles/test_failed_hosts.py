@@ -33,6 +33,5 @@ def test_a_rollback_does_not_blame_a_host_whose_releases_cannot_be_read(tmp_path
     write_inventory(tmp_path, {"redis": ["data1"], "ops": ["ops1"]}, validate_asked={"left_open": []})
     write_files(tmp_path, {"redis/releases/r/.record": "damaged"})
     (tmp_path / "redis/current").symlink_to("releases/r")
-    words = "playbooks/internal/open.yml", "playbooks/internal/recall.yml", "-e", "rollout_wants=rollback"
-    _code, shown = run_playbook(tmp_path, *words)
+    _code, shown = run_playbook(tmp_path, "playbooks/rollback.yml", "-e", "rollout_probe=false")
     assert "redis on data1 could not be prepared" in shown and "did not answer" not in shown, shown

@@ -4,10 +4,21 @@
 import json
 
 import pytest
-from plays import HERE, run_playbook, write_files
+from plays import HERE, own_sequence, run_playbook, write_files
 
 EMPTY = {"tiers": [], "apps": {}, "held": []}
 APPS = {"web": {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}}
+# Each call to a host stages a first release, and leaves a file.
+STAGING = """
+import pathlib
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Call, Driver
+
+def for_host(self, call, _arguments):
+    pathlib.Path(self.site.value("inventory_dir"), f"staged on {call.host}").touch()
+    return lambda: {"state": "new", "release": "first"}
+
+Site.staging, Driver.for_host = lambda _site, _tier, _host: [Call("release")], for_host
+"""
 
 
 def result_of(folder, task, *options, second=EMPTY, before=()):
@@ -39,10 +50,13 @@ def test_a_run_is_the_first_if_no_host_has_a_member(tmp_path, second, options, i
     assert result_of(tmp_path, task, *options, second=second)[0]["msg"] is is_first
 
 
-def test_nothing_is_staged_ahead_after_a_host_has_failed(tmp_path):
+def test_a_host_that_has_failed_is_not_staged_and_the_plan_refuses(tmp_path):
     fails = {"ansible.builtin.fail": {"msg": "The set-up has failed."}, "when": "inventory_hostname == 'b'"}
-    answer, _shown = result_of(tmp_path, {"novacorrente.platform.rollout_run": {"do": "stage_first"}}, before=[fails])
-    assert answer == {"changed": False, "failed": False}
+    write_files(tmp_path, own_sequence("[engine.stage, engine.decide]", STAGING))
+    task = {"novacorrente.platform.rollout_run": {"do": "advance", "sequence": "own", "invocation": {}}}
+    answer, shown = result_of(tmp_path, task, "-e", "rollout_only=web rollout_probe=false", before=[fails])
+    assert [path.name for path in tmp_path.glob("staged on *")] == ["staged on a"]
+    assert any(cause.startswith("web b ") for cause in answer["plan"]["refused"]), shown
 
 
 @pytest.mark.parametrize(("held", "is_live"), [([], True), (["web"], False)])

@@ -18,7 +18,7 @@ import pytest
 from authority import Authority
 from edge_servers import wait_for
 from people import started
-from plays import HERE, run_playbook, write_files
+from plays import HERE, own_sequence, run_playbook, sequence, write_files
 from templates import render
 
 from ansible_collections.novacorrente.platform.plugins.filter.htpasswd_entry import htpasswd_entry
@@ -27,6 +27,8 @@ PROGRAMS = ("skopeo", "syft", "osv-scanner", "cosign", "docker-registry", "prome
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not all(map(shutil.which, PROGRAMS)), reason=f"needs {', '.join(PROGRAMS)}")]
 
 PASSWORD = "registry-password-canary"
+# In place of a playbook: only the phase of a deployment that checks new images.
+GATE = ""
 IMAGES = {
     "clean": advisories.packages("2.0-1", "2.0"),
     "vulnerable": advisories.packages("1.0-1", "1.0"),
@@ -108,7 +110,8 @@ def play(home, registry, playbook, images, *words, groups=("registry",), **varia
     children = {"apps": {"hosts": {"one": {**HERE, "ansible_host": "127.0.0.1"}}}}
     children.update(dict.fromkeys(groups, {"hosts": {"one": {}}}))
     write_files(home, {"hosts.json": {"all": {"vars": given, "children": children}}})
-    code, shown = run_playbook(home, f"playbooks/{playbook}.yml", *words)
+    write_files(home, {"gate.json": [sequence("own")], **own_sequence("[SetUp(engine).check_images]")})
+    code, shown = run_playbook(home, f"playbooks/{playbook}.yml" if playbook else home / "gate.json", *words)
     assert PASSWORD not in shown
     return code, shown
 
@@ -127,7 +130,7 @@ def install(home, image):
 def test_the_image_of_an_application_with_a_login_is_scanned(tmp_path, registry):
     entry = {"image": registry.pinned("clean"), "hosts": "apps", "port": 80, "logins": {"ana": "a-password"}}
     apps = {"web": {**entry, "routes": [{"path": "/", "login": True}]}}
-    code, shown = play(tmp_path, registry, "internal/image_gate", [], groups=("registry", "edge"), platform_apps=apps)
+    code, shown = play(tmp_path, registry, GATE, [], groups=("registry", "edge"), platform_apps=apps)
     assert (code, list(results(tmp_path))) == (0, ["clean"]), shown
 
 
@@ -136,8 +139,8 @@ def test_vulnerable_and_unsigned_images_are_refused_before_any_change(tmp_path, 
     signatures = [{"images": f"{registry.address}/{name}", "key": key} for name in signed]
     code, shown = play(tmp_path, registry, "tier", [f"{registry.address}/vulnerable:1"], "-e", "tier=app0")
     assert (code, "TEST-1 / CVE-2099-0001 in example 1.0-1 (CVSS 9.8, fixed in 2.0)" in shown) == (2, True), shown
-    assert "PLAY [Open the rollout]" not in shown and not (tmp_path / "root").exists()
-    code, shown = play(tmp_path, registry, "internal/image_gate", map(registry.pinned, IMAGES), image_scan_signatures=signatures)
+    assert not (tmp_path / "root").exists()
+    code, shown = play(tmp_path, registry, GATE, map(registry.pinned, IMAGES), image_scan_signatures=signatures)
     found = results(tmp_path)
     assert {name: [problem.split(":")[0][:20] for problem in each["problems"]] for name, each in found.items()} == {
         "clean": [],
@@ -157,7 +160,7 @@ def test_vulnerable_and_unsigned_images_are_refused_before_any_change(tmp_path, 
 def test_a_waiver_counts_until_it_expires(tmp_path, registry):
     for expires, status in (("2099-01-01", 0), ("2020-01-01", 2)):
         waivers = [{"id": name, "reason": "Not reachable.", "expires": expires} for name in ("CVE-2099-0001", "TEST-4")]
-        code, shown = play(tmp_path, registry, "internal/image_gate", [registry.pinned("vulnerable")], image_scan_waivers=waivers)
+        code, shown = play(tmp_path, registry, GATE, [registry.pinned("vulnerable")], image_scan_waivers=waivers)
         assert (code, "its waiver expired on 2020-01-01" in shown) == (status, bool(status)), shown
 
 
@@ -165,7 +168,7 @@ def test_a_waiver_counts_until_it_expires(tmp_path, registry):
 def test_a_missing_or_stale_database_is_not_clean(tmp_path, registry):
     advisories.write_database(tmp_path / "database", {"Debian": advisories.ADVISORIES["Debian"]})
     os.utime(tmp_path / "database/osv-scanner/Debian/all.zip", (time.time() - 8 * 86400,) * 2)
-    code, shown = play(tmp_path, registry, "internal/image_gate", [registry.pinned("clean")])
+    code, shown = play(tmp_path, registry, GATE, [registry.pinned("clean")])
     assert (code, "Debian packages is 8.0 days old" in shown, "no readable database for its PyPI" in shown) == (2, True, True), shown
 
 
@@ -177,14 +180,14 @@ def test_an_image_that_the_registry_does_not_have_yet_is_taken_from_its_source(t
         {"name": name, "digest": digest, "source": f"oci:{source}"}
         for name, source in (("new", f"{tmp_path}/layout:image"), ("moved", registry.home / "clean"))
     ]
-    _code, shown = play(tmp_path, registry, "internal/image_gate", [f"{registry.address}/{each['name']}@{digest}" for each in listed], registry_images=listed)
+    _code, shown = play(tmp_path, registry, GATE, [f"{registry.address}/{each['name']}@{digest}" for each in listed], registry_images=listed)
     assert len(results(tmp_path)["new"]["problems"]) == 2, shown
     assert "could not be scanned" in results(tmp_path)["moved"]["problems"][0]
 
 
 def test_what_runs_passes_the_gate_and_raises_an_alert_until_it_is_fixed(tmp_path, registry):
     install(tmp_path, registry.pinned("vulnerable"))
-    code, shown = play(tmp_path, registry, "internal/image_gate", [registry.pinned("vulnerable")])
+    code, shown = play(tmp_path, registry, GATE, [registry.pinned("vulnerable")])
     assert code == 0, shown
     write_files(tmp_path, {"alertmanager.yml": render("prometheus", "etc/prometheus/platform/alertmanager.yml", "files")})
     address = f"127.0.0.1:{ports.free_ports(1)[0]}"
@@ -200,5 +203,5 @@ def test_what_runs_passes_the_gate_and_raises_an_alert_until_it_is_fixed(tmp_pat
 @pytest.mark.rare
 def test_a_scan_that_cannot_run_refuses_the_rollout(tmp_path, registry):
     waivers = [{"id": "TEST-1", "reason": "Not reachable.", "expires": "never"}]
-    code, shown = play(tmp_path, registry, "internal/image_gate", [registry.pinned("clean")], image_scan_waivers=waivers)
+    code, shown = play(tmp_path, registry, GATE, [registry.pinned("clean")], image_scan_waivers=waivers)
     assert (code, "image_scan_waivers[0].expires is 'never'" in shown) == (2, True), shown

@@ -46,14 +46,15 @@ def test_where_a_host_cannot_tell_what_it_waits_for_nothing_is_begun_and_the_run
     plays = {play["name"]: play for play in yaml.safe_load(text) if "hosts" in play}
     see, put = (plays[name] for name in ("See what the hosts wait for", "Put the hosts in order"))
     plan = {"refused": [], "left": [], "tiers": {}}
-    conduct = {"novacorrente.platform.rollout_run": {"do": "maintain"}, "run_once": True}
-    maintain = {"hosts": "all", "gather_facts": False, "tasks": [conduct]}
+    advance = {"do": "advance", "sequence": "maintenance", "invocation": {}}
+    conduct = {"novacorrente.platform.rollout_run": advance, "run_once": True}
+    maintain = {"hosts": "all", "gather_facts": False, "vars": see["vars"], "tasks": [conduct]}
     told = {"msg": "<{{ lookup(asked, 'problems') | sort }}> {{ lookup(asked, 'handed') | length }} turns"}
     end = {"hosts": "all", "gather_facts": False, "vars": {"asked": "novacorrente.platform.rollout"}, "tasks": [{"ansible.builtin.debug": told}]}
     hosts = {"data1": HERE, "data2": NOWHERE, "data3": {**HERE, "host_due": {"due": {"reboot": ["a new kernel"]}}}}
     files = {
         "library/called.py": '#!/usr/bin/python3\n# WANT_JSON\nprint(\'{"failed": true, "msg": "apt-get update ended with 100"}\')\n',
-        "hosts.json": {"all": {"vars": {"rollout": {"plan": plan}}, "hosts": hosts}},
+        "hosts.json": {"all": {"vars": {"rollout": {"run": "r", "plan": plan}}, "hosts": hosts}},
         "vars/mongodb_kernel.yml": (REPOSITORY / "playbooks/vars/mongodb_kernel.yml").read_text(encoding="utf-8"),
         "play.json": [{**see, "hosts": "data1,data2"}, put, maintain, end],
     }

@@ -26,7 +26,7 @@ def test_where_something_cannot_be_undone_the_run_ends_and_the_lock_is_released(
     code, shown = begin(tmp_path, {})
     assert code != 0 and "goes on" not in shown, shown
     assert "edge1: what a dead rollout left open could not be undone. " in shown and "of kind 'unknown'" in shown, shown
-    assert "fatal: [" in shown.partition("[Take the lock")[2]
+    assert "fatal: [" in shown.partition("[End with an error")[2]
     assert not (tmp_path / "ops1/journal/lock.json").exists()
 
 

@@ -82,7 +82,7 @@ def test_seconds_that_were_left_blank_are_the_default(file: str, name: str, opti
 
 
 def test_a_restore_of_all_collections_has_the_graph_built_anew() -> None:
-    text = yaml.safe_load((REPOSITORY / "playbooks/vars/backup.yml").read_text(encoding="utf-8"))["restore_plan"]
+    text = "{{ lookup('novacorrente.platform.backups', 'restore', tiers=restore_tiers, only=restore_only) }}"
     given = {"": True, "platform.insights,platform.outbox": True, "platform.users": False}
     assert {only: "neo4j" in evaluate("host", text, restore_tiers=["mongodb"], restore_only=only)["after"] for only in given} == given
 

@@ -9,7 +9,7 @@ import subprocess
 import typing as t
 
 import pytest
-from plays import HERE, NOWHERE, run_playbook, start_playbook, write_files
+from plays import HERE, NOWHERE, own_sequence, run_playbook, sequence, start_playbook, write_files
 
 # Once the rollout has begun nothing answers there.
 GONE = {**NOWHERE, "ansible_connection": "{{ 'ssh' if rollout is defined else 'local' }}"}
@@ -49,7 +49,7 @@ def test_where_no_member_can_be_staged_the_lock_is_released_and_the_cause_told(
 ) -> None:
     home, process = rollouts[case]
     shown, _nothing = process.communicate(timeout=180)
-    assert process.returncode != 0 and "Release the platform's lock" in shown, shown
+    assert process.returncode != 0 and (home / "journal").is_dir(), shown
     assert CASES[case][1] in shown.partition("TASK [End with an error")[2], shown
     assert not (home / "journal/lock.json").exists()
 
@@ -57,6 +57,9 @@ def test_where_no_member_can_be_staged_the_lock_is_released_and_the_cause_told(
 def test_a_rollout_that_has_lost_its_lock_stages_nothing(tmp_path: pathlib.Path) -> None:
     variables = {**HERE, "platform_root": str(tmp_path), "rollout": {"run": "a", "keeper": "data1", "keeper_root": str(tmp_path)}}
     write_files(tmp_path, {"hosts.json": {"all": {"vars": variables, "children": {"redis": {"hosts": {"data1": {}, "data2": {}}}}}}})
-    code, shown = run_playbook(tmp_path, "playbooks/internal/prepare.yml")
+    # The lock can be lost while Ansible does what the engine has handed over.
+    phases = "[lambda: [Tasks('facts', engine.hosts)], engine.stage]"
+    write_files(tmp_path, {"play.json": [sequence("own")], **own_sequence(phases)})
+    code, shown = run_playbook(tmp_path, tmp_path / "play.json")
     assert code != 0 and "This rollout has lost the lock of the platform: it was released by hand." in shown, shown
-    assert "PLAY [Prepare the members]" not in shown
+    assert "TASK [Stage the releases]" not in shown

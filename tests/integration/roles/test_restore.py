@@ -10,9 +10,8 @@ import time
 import typing as t
 
 import pytest
-import yaml
 from ansible.parsing.vault import VaultLib, VaultSecret
-from plays import HERE, NOWHERE, PASSWORD, REPOSITORY, run_playbook, write_files
+from plays import HERE, NOWHERE, PASSWORD, REPOSITORY, own_sequence, run_playbook, sequence, write_files
 
 SSH = """#!/bin/sh
 for command; do :; done
@@ -177,10 +176,10 @@ NOW = time.time()
 )
 def test_a_recovery_knows_what_is_back(tmp_path: pathlib.Path, there: list[str], earlier: dict[str, t.Any], asked: str, missing: list[str]) -> None:
     """What is back is left as it is, as people have written since; what is missing stays so until its data are there."""
-    text = "".join((REPOSITORY / f"playbooks/{name}.yml").read_text(encoding="utf-8")[4:] for name in ("internal/recovery_check", "disaster_recovery"))
-    plays = [play for play in yaml.safe_load(text) if "hosts" in play][:5]
-    for play in plays:
-        play["vars_files"] = [str(REPOSITORY / "playbooks/vars" / pathlib.Path(name).name) for name in play.get("vars_files", [])]
+    # These hosts would not pass validation, so it leaves out the other checks and the deployment.
+    more = "Recovery.building = lambda self: [self.check_confirmation, self.note_missing]"
+    write_files(tmp_path, own_sequence("known('recovery', site, engine)", more))
+    plays = [sequence("own")]
     groups = {name: {"hosts": {"data1": {}}} for name in SYSTEMS}
     # The first has lost its repository.
     backup = {"ops1": {}, "ops2": {"platform_root": f"{tmp_path}/second"}}
@@ -201,11 +200,13 @@ def test_a_recovery_knows_what_is_back(tmp_path: pathlib.Path, there: list[str],
 
 @pytest.mark.parametrize("problems", [[], ["data1: the disk is full"]])
 def test_no_host_goes_on_after_a_first_phase_that_failed(tmp_path: pathlib.Path, problems: list[str]) -> None:
-    inventory = {"all": {"vars": HERE, "hosts": {"leaving": {}}, "children": {"redis": {"hosts": {"data1": {}, "data2": {}}}}}}
+    variables, groups = {**HERE, "platform_root": str(tmp_path)}, {"redis": {"hosts": {"data1": {}, "data2": {}}}}
+    inventory = {"all": {"vars": variables, "hosts": {"leaving": {}}, "children": groups}}
     tasks = [{"set_fact": {"rollout_problems": problems}}, {"fail": {}, "when": bool(problems)}]
     plays = [
+        {"import_playbook": str(REPOSITORY / "playbooks/internal/open.yml")},
         {"hosts": "all", "gather_facts": False, "tasks": [{"block": tasks, "when": "inventory_hostname == 'data1'"}]},
-        {"import_playbook": str(REPOSITORY / "playbooks/internal/go_on.yml")},
+        {"import_playbook": str(REPOSITORY / "playbooks/internal/close.yml")},
         {"hosts": "data2,leaving", "gather_facts": False, "tasks": [{"debug": {"msg": "second phase"}}]},
     ]
     write_files(tmp_path, {"hosts.json": inventory, "play.json": plays})

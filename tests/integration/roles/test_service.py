@@ -34,9 +34,9 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
     files = {
         "hosts.json": {"all": {"vars": HERE, "children": groups}},
         "play.json": plays,
-        "internal/begin.yml": (REPOSITORY / "playbooks/internal/begin.yml").read_text(encoding="utf-8").replace("../../roles", str(REPOSITORY / "roles")),
+        "internal/begin.yml": [{"import_playbook": str(REPOSITORY / "playbooks/internal/begin.yml")}],
         "prometheus.yml": (REPOSITORY / "playbooks/prometheus.yml").read_text(encoding="utf-8"),
-        "internal/provide.yml": (REPOSITORY / "playbooks/internal/service.yml").read_text(encoding="utf-8"),
+        "internal/provide.yml": (REPOSITORY / "playbooks/internal/provide.yml").read_text(encoding="utf-8"),
         "internal/tasks/service.yml": service,
         "roles/stand_in/tasks/main.yml": [told],
         "roles/stand_in/tasks/exporter.yml": [refused, told],

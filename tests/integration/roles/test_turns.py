@@ -77,7 +77,9 @@ def platform(home, tiers, roles, plays, shared_role=""):
 
 
 def imports(*names, **variables):
-    return [{"import_playbook": f"../collections/ansible_collections/novacorrente/platform/playbooks/internal/{name}.yml", "vars": variables} for name in names]
+    playbook = "../collections/ansible_collections/novacorrente/platform/playbooks/internal/run.yml"
+    given = {"rollout_goes_on": True, **variables}
+    return [{"import_playbook": playbook, "vars": {"rollout_sequence": name, **given}} for name in names]
 
 
 def bad_canary(home):
@@ -92,7 +94,7 @@ def bad_canary(home):
         canary=[call("canary", fails=True, compared="{{ rollout_steps.compared }}")],
     )
     tiers = {"store": {"one": {"leads": True}, "two": {"leads": False}}, "web": {"one": {}, "two": {}}}
-    platform(home, tiers, roles, imports("prepare", "roll", "close"))
+    platform(home, tiers, roles, imports("staging", "rolling", "closing"))
 
 
 def lost_hosts(home):
@@ -110,7 +112,8 @@ def lost_hosts(home):
     # Once the plan is made nothing answers there.
     dead = {**NOWHERE, "ansible_connection": "{{ 'ssh' if rollout.plan is defined else 'local' }}"}
     tiers = {"drained": {"one": {}}, "peer": {"one": {}, "dead": dead}, "stuck": {"one": {}}, "data": {"two": {}}}
-    platform(home, tiers, roles, imports("prepare") + imports("roll", rollout_renews=True) + imports("close"))
+    plays = imports("staging") + imports("rolling", rollout_renews=True) + imports("closing")
+    platform(home, tiers, roles, plays)
 
 
 def broken_engine(home):
@@ -118,8 +121,7 @@ def broken_engine(home):
     roles = role("web", drain=[call("drain", slot="{{ rollout_old_slot is defined }}")], undrain=[STUCK])
     roles |= role("jobs", {"order": 90, "update": {"drain_first": True}, "gate": {"start_time": True}}, drain=[call("drain")], undrain=[call("undrain")])
     hosts = {name: {"host_due": {"due": {"engine": ["a restart is due"]}}} for name in ("one", "two")}
-    plays = imports("prepare") + imports("conduct", rollout_phase="maintain") + imports("close")
-    platform(home, {"web": hosts, "jobs": hosts}, roles, plays)
+    platform(home, {"web": hosts, "jobs": hosts}, roles, imports("staging", "maintenance", "closing"))
 
 
 def parallel_apps(home):
@@ -133,7 +135,7 @@ def parallel_apps(home):
     }
     roles = role("blog", {"order": 50, "update": {"canary": True}}, drain=[call("drain")], canary=[call("canary")], **hooks)
     hosts = {"one": {}, "two": {}}
-    platform(home, {"blog": hosts, "shop": hosts}, roles, imports("prepare", "roll", "close"), shared_role="blog")
+    platform(home, {"blog": hosts, "shop": hosts}, roles, imports("staging", "rolling", "closing"), shared_role="blog")
 
 
 @dataclasses.dataclass
@@ -173,8 +175,9 @@ def runs(tmp_path_factory):
         )
     for name, (home, process) in started.items():
         shown, _nothing = process.communicate(timeout=600)
-        assert "Release the platform's lock" in shown and process.returncode != 0, shown
+        assert "TASK [End with an error" in shown and process.returncode != 0, shown
         found[name] = Run(shown, *([json.loads(line) for line in (home / file).read_text(encoding="utf-8").splitlines()] for file in ("calls", "progress")))
+        assert found[name].calls[-1]["state"] == "released", shown
     return found
 
 

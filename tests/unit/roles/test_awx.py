@@ -31,16 +31,19 @@ SURVEYS = {name: {each["variable"]: each for each in survey(template, QUESTIONS)
 # They need no inventory, or write into its directory, which a job does not keep. A job's site.yml includes the escrow.
 # No form offers to remove the platform.
 NOT_FOR_JOBS = {"awx", "escrow", "images", "init", "lab", "remove", "rotate_secrets", "secrets"}
-# Variables that a role or a plugin reads: the file that does, and the text by which a playbook gets there.
+DEPLOYS = "rollout_sequence: (deployment|rolling update|one tier|move|recovery)"
+ROLLS = f"{DEPLOYS}|rollout_sequence: (plan|rollback|maintenance|renewal)"
+VALIDATES = "rollout_sequence: (validation|deployment|rolling update|recovery|rebuild)"
+# Variables that a role or a plugin reads: the file that does, and the pattern by which a playbook gets there.
 READ_ELSEWHERE = {
     **dict.fromkeys([*SURVEYS["test_release"], *SURVEYS["preview"]], ("plugins/action/app_copy.py", "app_copy:")),
-    "platform_restart": ("roles/rollout/tasks/stage.yml", "tasks_from: stage.yml"),
-    "rollout_policy": ("plugins/plugin_utils/_rollout/steps/calls.py", "tasks/phase.yml"),
-    "rollout_forced_because": ("plugins/plugin_utils/_rollout/steps/calls.py", "tasks/phase.yml"),
-    "deploy_overwrite": ("plugins/plugin_utils/_rollout/inventory/inputs.py", "rollout_deploys: true"),
-    "rollback_failed_only": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
-    "rollback_to": ("plugins/lookup/rollout.py", "rollout_wants: rollback"),
-    "rollback_point": ("plugins/action/recovery_point.py", "tasks/roll_back_data.yml"),
+    "platform_restart": ("roles/rollout/tasks/stage.yml", "rollout_sequence: (rolling update|one tier|deployment)"),
+    "rollout_policy": ("plugins/plugin_utils/_rollout/steps/calls.py", ROLLS),
+    "rollout_forced_because": ("plugins/plugin_utils/_rollout/steps/calls.py", ROLLS),
+    "deploy_overwrite": ("plugins/plugin_utils/_rollout/inventory/inputs.py", DEPLOYS),
+    "rollback_failed_only": ("plugins/plugin_utils/_rollout/engine.py", "rollout_sequence: rollback$"),
+    "rollback_to": ("plugins/plugin_utils/_rollout/engine.py", "rollout_sequence: rollback$"),
+    "rollback_point": ("plugins/plugin_utils/_driver/sequences.py", "rollout_sequence: rollback with data"),
     "move_from": ("roles/move/tasks/check.yml", "tasks_from: check.yml"),
     "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
     "neo4j_rebuild_outage": ("roles/neo4j/tasks/rebuild.yml", "tasks_from: rebuild.yml"),
@@ -89,11 +92,12 @@ def test_every_operator_playbook_has_a_template() -> None:
 def test_the_playbook_reads_every_variable_of_its_survey(template: str) -> None:
     code = code_of(playbook_of(template))
     # These three read all the options of a restore.
-    if re.search(r"restore_run:|tasks/roll_back_data.yml|backups', 'options'", code):
+    if re.search(r"rollout_sequence: (restore|rollback with data|recovery)|backups', 'options'", code):
         code += "".join(f"\nrestore_{field.name}" for field in dataclasses.fields(Options))
     for variable in SURVEYS[template]:
         file, way = READ_ELSEWHERE.get(variable, ("", ""))
-        assert way in code and re.search(rf"\b{variable}\b", (REPOSITORY / file).read_text(encoding="utf-8") if file else code), variable
+        assert re.search(way, code, re.MULTILINE), variable
+        assert re.search(rf"\b{variable}\b", (REPOSITORY / file).read_text(encoding="utf-8") if file else code), variable
 
 
 @pytest.mark.parametrize("template", TEMPLATES)
@@ -111,7 +115,7 @@ def test_the_choices_are_those_that_the_playbooks_accept() -> None:
     assert all(each["default"] in each["choices"] for each in QUESTIONS.values() if "choices" in each)
 
 
-@pytest.mark.parametrize("template", [name for name in TEMPLATES if "novacorrente.platform.validate" in code_of(playbook_of(name))])
+@pytest.mark.parametrize("template", [name for name in TEMPLATES if re.search(VALIDATES, code_of(playbook_of(name)))])
 def test_validation_knows_every_answer_that_has_the_prefix_of_a_role(template: str) -> None:
     roles = all_roles({})
     known = {name for role in roles.values() for name in role.options}

@@ -86,6 +86,31 @@ def test_replicas_concern_the_hosts_only_if_something_there_follows_them(keys, m
     assert differing(with_replicas(1), with_replicas(7)) == parts
 
 
+HOME = {"routes": ["/"]}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "parts"),
+    [
+        (HOME, {"routes": ["/", "/new"]}, PARTS - {SYSTEM, SERVICES}),
+        (HOME, {"routes": ["/", {"host": "new.example.org", "path": "/"}]}, PARTS),
+        ({}, HOME, PARTS),
+        ({"routes": ["/one"]}, {"routes": ["/other"]}, PARTS),
+        (HOME, {**HOME, "probe": ["/other"]}, PARTS),
+    ],
+    ids=["a new path", "a new host name", "the first route", "uptime follows the route", "uptime follows the probe"],
+)
+def test_a_route_concerns_the_hosts_only_if_something_there_follows_it(before, after, parts):
+    def with_keys(keys):
+        values, groups = shop(port=8000, **keys), {**GROUPS, "edge": ["a"]}
+        found, problems = with_applications(own_sources(), values["platform_apps"], APP_ROLE, groups, {}, "")[:2]
+        assert not problems
+        return inputs(found, groups, {"a": {}, "b": values}, str, 0)
+
+    one, other = with_keys(before), with_keys(after)
+    assert differing(one, other) == parts and one["edge"] != other["edge"]
+
+
 def test_source_files_and_certificates_are_inputs(tmp_path):
     seen, file = [], tmp_path / "hosts" / "b" / "shop.pem"
     file.parent.mkdir(parents=True)
