@@ -30,6 +30,7 @@ from .._rollout.run.record import Record
 from .._rollout.run.state import Run, selected
 from .._rollout.run.survey import Survey
 from .._rollout.steps.calls import Call
+from .._rollout.steps.context import Unresolved
 from . import lock
 from .controller import AnyController
 from .session import Answer, Channel
@@ -125,7 +126,7 @@ class Site:
     def prepare_staging(self, tier: str) -> None:
         """Only for an image that validation has found. Another one has to be pushed first."""
         # The engine's own call reports what is wrong.
-        with contextlib.suppress(AnsibleError):
+        with contextlib.suppress(AnsibleError, Unresolved):
             reference = self.context().deployed.applications.outline(tier)["image"]
             for host in self.run.present(tier) if image.resolved(reference, run_directory()) else ():
                 self.rendered[tier, host] = self.staging(tier, host)
@@ -134,9 +135,12 @@ class Site:
         context = self.context(host)
         if (tier, host) in self.rendered:
             return self.rendered.pop((tier, host))
-        if self.run.catalog[tier]["role"] == ROLE:
+        if self.run.catalog[tier]["role"] != ROLE:
+            return [context.tier_staging(tier, {}), *context.role(tier).checks()]
+        try:
             return [staging_call(context, self.inventory.loader, tier, self.run.record.rollout)]
-        return [context.tier_staging(tier, {}), *context.role(tier).checks()]
+        except AnsibleError as error:
+            raise Unresolved(str(error)) from None
 
     def note(self, host: str, facts: Values) -> None:
         """The variables of roles read some of them too."""
