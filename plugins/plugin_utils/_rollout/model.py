@@ -8,12 +8,11 @@ import typing as t
 
 from .._base.values import Values as Values
 from .steps import steps as kinds
+from .steps.steps import Outcome as Outcome
 from .steps.steps import Step
 
 # A JSON object that is only passed on. Values is one whose items are not checked, so it is only for decoding.
 Json = t.Mapping[str, object]
-# How a turn has ended. run/state.py explains the values.
-Outcome = t.Literal["done", "back", "failed", "lost", "unclear"]
 
 # Which way a member goes: to its staged release, to an older one by rollback.yml, back because another member
 # failed, or back after its own failure.

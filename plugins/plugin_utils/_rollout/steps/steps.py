@@ -7,10 +7,11 @@ import dataclasses
 import typing as t
 
 from ....module_utils._gate.contract import AFTER
+from ..._base.values import Values
 from ..frozen import Frozen
 
-if t.TYPE_CHECKING:
-    from ..model import Outcome, Values
+# How a turn has ended. run/state.py explains the values.
+Outcome = t.Literal["done", "back", "failed", "lost", "unclear"]
 
 
 class Step(Frozen):
