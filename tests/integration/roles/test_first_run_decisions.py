@@ -8,16 +8,16 @@ from plays import HERE, own_sequence, run_playbook, write_files
 
 EMPTY = {"tiers": [], "apps": {}, "held": []}
 APPS = {"web": {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}}
-# Each call to a host stages a first release, and leaves a file.
+# Staging leaves a file, and finds a first release.
 STAGING = """
 import pathlib
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driver import Call, Driver
 
-def for_host(self, call, _arguments):
-    pathlib.Path(self.site.value("inventory_dir"), f"staged on {call.host}").touch()
-    return lambda: {"state": "new", "release": "first"}
+def staging(site, _tier, host):
+    pathlib.Path(site.value("inventory_dir"), f"staged on {host}").touch()
+    return [Call("release", host=host)]
 
-Site.staging, Driver.for_host = lambda _site, _tier, _host: [Call("release")], for_host
+Site.staging, Driver.for_host = staging, lambda *_call: lambda: {"state": "new", "release": "first"}
 """
 
 

@@ -131,7 +131,7 @@ def test_a_build_for_another_registry_gets_only_the_tag_of_its_digest(played, ch
         ("preview up a --image a:2", {"preview_app": "shop", "preview_image": "a:2", "preview_hours": None}, ""),
         ("preview down c", {"preview_action": "down", "preview_name": "c"}, "b.test"),
         ("preview -e prod list", {"preview_action": "list"}, "a.test"),
-        ("deploy blog", {"playbook": "site", "test_release_skip": None}, ""),
+        ("deploy blog", {"playbook": "internal.run", "rollout_sequence": "deployment", "test_release_skip": None}, ""),
         ("deploy blog --skip-test", {"test_release_skip": True}, ""),
         ("deploy blog --tag 2 --skip-test", {"test_release_skip": True}, ""),
     ],

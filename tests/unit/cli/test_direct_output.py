@@ -172,7 +172,7 @@ def test_a_warning_of_an_earlier_run_is_only_named(tmp_path):
         Finding("EDGE_TOO_FEW_HOSTS", "warning", "One host.", accepted_risk=True),
     ]
     notices.marker(str(tmp_path), notices.name_of(findings[1])).touch()
-    display.Display(controller, None, 0, "").findings(findings, "`doctor`")
+    display.Display(controller, mock.Mock(dry=False), 0, "").findings(findings, "`doctor`")
     controller.echo.assert_called_once_with(
         "Warnings: ALERTS_NO_CHANNEL. `doctor` explains them.\nWarning PROTECTION_OFF: It is off. Turn it on.",
     )

@@ -33,7 +33,7 @@ def test_only_its_own_interrupted_run_goes_on(tmp_path, monkeypatch, record, sam
     (tmp_path / "postgresql/current").mkdir(parents=True)
     if record:
         (tmp_path / "recovery.json").write_text(record)
-    children = SimpleNamespace(session=lambda _host: SimpleNamespace(command=run))
+    children = SimpleNamespace(obstacle="", session=lambda _host: SimpleNamespace(command=run))
     monkeypatch.setattr(recover, "Children", lambda _inventory: contextlib.nullcontext(children))
     project = SimpleNamespace(command=lambda words: f"corrente {words}")
     inventory = SimpleNamespace(project=project, groups={"backup": ["a"]}, value=lambda *_name, **_host: str(tmp_path))

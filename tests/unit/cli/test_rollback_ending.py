@@ -76,12 +76,11 @@ def test_a_rollback_that_fails_writes_back_what_it_has_brought_back(monkeypatch,
     monkeypatch.setattr(rollback, "sharing_presets", lambda *_given: [])
     monkeypatch.setattr(rollback, "write_back", written)
     monkeypatch.setattr(rollback.playbooks, "play", mock.Mock(side_effect=Failure("The run has failed.")))
-    monkeypatch.setattr(direct, "roll_back", mock.Mock(side_effect=rollback.Unsuited("It needs Ansible.")))
     with pytest.raises(Failure, match="The run has failed"):
         if with_data:
             rollback.with_data(mock.Mock(), "web", "", yes=True)
         else:
-            rollback.without_data(mock.Mock(), "web", "")
+            rollback.without_data(mock.Mock(needs_playbook=lambda: "it needs Ansible"), "web", "")
     assert [call.args[1:] for call in written.call_args_list] == [("web", {("image",): "web:1"})] * (after == "web:1")
 
 
@@ -92,9 +91,9 @@ def test_the_direct_rollback_returns_its_settings_if_the_record_has_the_release(
         Attempt(world, 0).run(wanted, off)
     world.check_serving = lambda: None
     world.failing_commands.update(() if is_back else ["before_rollback"])
-    driver = mock.MagicMock(**{"site.run": Attempt(world, 0).run("")})
-    monkeypatch.setattr(direct, "one_tier", lambda *_given: contextlib.nullcontext(driver))
-    monkeypatch.setattr(direct, "limits", mock.Mock())
+    ended = Attempt(world, 0).run("")
+    run = mock.Mock(record=ended.record, is_handed_over=False, **{"site.run": ended})
+    monkeypatch.setattr(direct, "DirectRun", lambda *_given: contextlib.nullcontext(run))
     monkeypatch.setattr(direct, "settings_of", lambda *_given: ["before", "after"])
     monkeypatch.setattr(direct.ending, "end", mock.Mock(side_effect=Failure("The run has failed.")))
     children = mock.Mock(**{"inventory.applications.return_value": ["web"]})

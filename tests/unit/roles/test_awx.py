@@ -44,6 +44,7 @@ READ_ELSEWHERE = {
     "rollback_failed_only": ("plugins/plugin_utils/_rollout/engine.py", "rollout_sequence: rollback$"),
     "rollback_to": ("plugins/plugin_utils/_rollout/engine.py", "rollout_sequence: rollback$"),
     "rollback_point": ("plugins/plugin_utils/_driver/sequences.py", "rollout_sequence: rollback with data"),
+    "validate_online": ("plugins/plugin_utils/_driver/inspection.py", VALIDATES),
     "move_from": ("roles/move/tasks/check.yml", "tasks_from: check.yml"),
     "neo4j_rebuild_from": ("roles/neo4j/vars/main.yml", "tasks_from: rebuild.yml"),
     "neo4j_rebuild_outage": ("roles/neo4j/tasks/rebuild.yml", "tasks_from: rebuild.yml"),

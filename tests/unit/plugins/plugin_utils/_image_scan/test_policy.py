@@ -5,12 +5,13 @@ from __future__ import annotations
 
 import datetime
 import os
+from unittest import mock
 
 import advisories
 import pytest
-from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import image_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.sequences import phases_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.databases import database_age
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.policy import Policy, evaluate, waivers_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._image_scan.scanner import sources_of
@@ -78,4 +79,9 @@ def test_a_source_in_a_registry_is_asked_for_the_digest():
 
 
 def test_the_gate_is_in_rollouts_and_not_in_rollbacks():
-    assert sorted(path.stem for path in (REPOSITORY / "playbooks").rglob("*.yml") if "image_gate.yml" in path.read_text()) == ["site", "tier"]
+    def has_gate(sequence):
+        phases = phases_of(sequence, mock.MagicMock(), mock.MagicMock())
+        return "check_images" in [getattr(phase, "__name__", "") for phase in phases]
+
+    rollouts = ["deployment", "one tier", "rolling update"]
+    assert list(filter(has_gate, [*rollouts, "rollback", "plan", "maintenance", "renewal"])) == rollouts
