@@ -259,8 +259,9 @@ class Driver:
 
         def take() -> Answer:
             answer = LockAnswer(lock.take(site.controller, held, asked, self.ended))
-            if dry and answer.values.get("refused"):
-                return {"since": time.time(), "run": asked["run"], **answer.values, "warnings": [answer.message]}
+            if dry and (answer.refused or not answer.failed):
+                warnings = [answer.message] if answer.refused or answer.taken_over else []
+                return {"since": time.time(), "run": asked["run"], **answer.values, "warnings": warnings}
             if answer.held and has_audit_trail:
                 session.command(AUDIT, json.dumps({"event": "playbook", "run": answer.run, **self.invocation}))
             return {**answer.values, "said": [answer.message] if answer.held and answer.taken_over else []}
