@@ -77,6 +77,8 @@ class Resolver:
             if not raw.get("ansible_facts"):
                 # Its absence gives an error that names it, instead of one about an attribute.
                 raw.pop("ansible_facts", None)
+            # An earlier sequence may have left it without the name of a run.
+            raw.pop("rollout", None)
             view = HostView(name, raw, on_host(catalog, name))
             for role in COMMON_ROLES:
                 self.resolve(view, role)
