@@ -33,16 +33,10 @@
   import_playbook: internal/run.yml
   vars: {rollout_sequence: restore, options_whole: true, lock_heartbeat: 0}
 
-- name: Report the restore
+- name: Keep the result of the restore
   hosts: all
   gather_facts: false
   tasks:
     - name: Keep the backup program's answer for later plays
       ansible.builtin.set_fact: {restore_done: "{{ rollout.result }}"}
       run_once: true
-
-    - name: Show the report as JSON
-      ansible.builtin.debug:
-        msg: "{{ restore_done.report }}"
-      run_once: true
-      when: restore_done.report | length > 0

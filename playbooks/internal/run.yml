@@ -26,4 +26,6 @@
 
     - name: Report the result
       ansible.builtin.include_tasks: tasks/ending.yml
-      when: rollout.ending.findings | default([]) | length > 0 or lookup('ansible.builtin.env', 'AWX_PRIVATE_DATA_DIR') != ''
+      when: >-
+        (rollout.ending.findings | default([]) or rollout.result.report | default('')
+         or lookup('ansible.builtin.env', 'AWX_PRIVATE_DATA_DIR')) | length > 0

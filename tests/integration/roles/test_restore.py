@@ -91,6 +91,17 @@ def test_a_recovery_gives_its_options_and_reads_the_report(tmp_path):
     assert "the-secret" in (tmp_path / "input").read_text() and "the-secret" not in shown
 
 
+@pytest.mark.parametrize("problems", [[], ["shop has not started."]])
+def test_the_report_as_json_is_shown_also_if_the_run_fails_after_the_restore(tmp_path, problems):
+    redis_platform(tmp_path)
+    more = f"Ending.record_update = lambda self: self.engine.run.record.problems.extend({problems})"
+    plays = [{"import_playbook": str(REPOSITORY / "playbooks/restore.yml")}]
+    write_files(tmp_path, {"play.json": plays, **own_sequence("[]", more)})
+    asked = "restore_tier=redis restore_to=newest restore_confirm=novacorrente restore_json=true"
+    code, shown = run_playbook(tmp_path, tmp_path / "play.json", "-e", asked)
+    assert (code != 0, shown.count('"msg": "Redis is back."')) == (bool(problems), 1), shown
+
+
 def test_check_mode_restores_nothing(tmp_path):
     apps = {"job": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis"]}}
     redis_platform(tmp_path, platform_apps=apps)
