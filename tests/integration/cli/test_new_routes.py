@@ -75,7 +75,7 @@ def deploy(tmp_path, monkeypatch, capsys):
     def run(*routes):
         web = {"image": "shop:1", "hosts": "app", "port": 80, "routes": routes}
         write_files(inventory, {"group_vars/all/apps.yml": {"platform_apps": {"web": web}}})
-        changes.Deployment(Inventory(Project(tmp_path, "prod")), "").by_playbook()
+        changes.Deployment(Inventory(Project(tmp_path, "prod")), "").run(full=True)
         shown = capsys.readouterr()
         assert shown.out.startswith("Deployed.") and len(shown.out.splitlines()) == 2
         return shown.err.splitlines()

@@ -4,7 +4,7 @@
 from plays import HERE, run_playbook, write_files
 
 ACTION = """
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.action import RolloutAction
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import RolloutAction
 
 LOG = "ol\\xe1 \\x1b]0;title\\x07\\n::error::a"
 

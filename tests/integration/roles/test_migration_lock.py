@@ -8,6 +8,7 @@ import simulation
 from plays import HERE, NOWHERE, run_playbook, write_files
 from simulated_hosts import World
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, turns
 
 MIGRATED = "No member of web was changed"
@@ -39,10 +40,10 @@ def test_the_turn_of_a_migration(tmp_path, meanwhile, keeper, told):
     groups = {group: {"hosts": {"a": {}}} for group in ("app", "edge", "backup")}
     groups.update(others={"hosts": {"gone": NOWHERE}})
     # The run's record, as the plays before the turns leave it.
-    event = json.dumps(["a", {"rollout": rollout, "sharing": run.record.sharing}])
+    event = json.dumps(["a", {"whole": Record(rollout=rollout, sharing=run.record.sharing).as_dict()}])
     plugin = f"""
 from ansible.plugins.action import ActionBase
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         with open(record.path(), "w") as stream:

@@ -9,6 +9,7 @@ from plays import HERE, run_playbook, write_files
 POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"mongodb": ["job"]}}
 POINT.update(began=0, time=1, problems=[])
 PROGRAM = """#!/bin/sh
+test "$1" != after-restore || {{ echo '{{"lines": []}}'; exit; }}
 case "$2" in
   *'"return"'*) cat > {home}/logins; ls {home}/held > {home}/marked; echo '{answer}' ;;
   *) echo '{points}' ;;

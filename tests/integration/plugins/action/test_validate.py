@@ -152,6 +152,8 @@ def test_the_examples_name_variables_that_there_are(inventory: str) -> None:
     from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import load_roles
 
     known = {name for role in load_roles(str(REPOSITORY / "roles")).values() for name in role.options}
+    # The inventory's own switch, which its main.yml reads.
+    known.add("example_application")
     for path in sorted((REPOSITORY / "inventories" / inventory / "group_vars").rglob("*.yml")):
         # What is commented out counts, too: an operator takes it for real.
         names = re.findall(r"^(?:# )?([a-z]+_[a-z0-9_]+):", path.read_text(encoding="utf-8"), re.MULTILINE)
