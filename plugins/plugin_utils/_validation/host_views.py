@@ -145,6 +145,8 @@ class Resolver:
         names -= {"omit", "playbook_dir", "play_hosts", "role_name", "role_names", "role_path", "environment"}
         # Artifacts, which a workflow of AWX passes to the jobs that follow.
         names -= {"platform_status", "platform_report"}
+        # `corrente` gives these to the playbook that goes on with its run.
+        names -= {"rollout_sequence", "rollout_command", "rollout_only"}
         return names - self.registered.get(view.name, set())
 
     def all_values(self, view: HostView) -> dict[str, t.Any]:

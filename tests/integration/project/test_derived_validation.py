@@ -22,9 +22,9 @@ WRONG_APP = {"APP_HOSTS", "OPERATIONS_NETWORKS_EMPTY"}
 UNRELATED = {"SECRET_MISSING", "ALERTS_NO_CHANNEL", "BACKUP_NO_ESCROW", "BACKUP_SAME_HOST", "PROTECTION_OFF"}
 
 
-def validate(path):
+def validate(path, *words):
     """The findings that are shown, the accepted risks, and the whole output."""
-    command = [PLAYBOOKS, "playbooks/validate.yml", "-i", path, "-e", "validate_online=false"]
+    command = [PLAYBOOKS, "playbooks/validate.yml", "-i", path, "-e", "validate_online=false", *words]
     environment = {**os.environ, "ANSIBLE_NOCOLOR": "1"}
     shown = subprocess.run(command, cwd=REPOSITORY, env=environment, capture_output=True, text=True, check=False).stdout
     assert "SECRET_MISSING" in shown, shown
@@ -51,6 +51,13 @@ def test_one_host_has_the_same_findings_with_written_and_derived_settings(tmp_pa
 def test_several_edge_hosts_need_no_free_address(tmp_path, settings, codes):
     shown = validate(new_project(tmp_path, settings, {"edge": NODES}, hosts=THREE))
     assert shown[:2] == (codes, set()), shown[2]
+
+
+def test_what_the_command_hands_to_its_playbook_is_no_unknown_variable(tmp_path):
+    """It hands over before validation if only Ansible can log in to the hosts that have the CA."""
+    given = "rollout_sequence=validation rollout_command='corrente restart web' rollout_only=edge"
+    codes, _accepted, shown = validate(new_project(tmp_path), "-e", given)
+    assert "VARIABLE_UNKNOWN" not in codes, shown
 
 
 def test_the_settings_of_one_host_are_named_on_three(tmp_path):
