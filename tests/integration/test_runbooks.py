@@ -38,7 +38,7 @@ def options_of(playbook):
     """Whether each option in its header is required. The rollout's variables apply to all that take the lock."""
     text = source(f"playbooks/{playbook}")
     found = {name: bool(required) for name, required in re.findall(r"(?m)^# - `(\w+)`( \(required\))?", text)}
-    if "internal/open.yml" in text or "`rollout_*`" in text:
+    if re.search(r"internal/(open|deploy)\.yml|rollout_sequence: (?!plan|validation)|`rollout_\*`", text):
         found |= dict.fromkeys(re.findall(r"(rollout_\w+):", source("roles/rollout/meta/argument_specs.yml")), False)
     return found
 
@@ -194,7 +194,7 @@ def play(name, options=""):
         ("`backup_stopped`", "no such variable"),
         ("`corrente undo web`", "its parser"),
         ("`corrente db undo web`", "its parser"),
-        ("`corrente restore postgresql`", "its parser"),
+        ("`corrente restore postgresql --to`", "its parser"),
         ("`corrente playbook lab`", "no playbook"),
         ("`platform-backup prune --force`", "its parser"),
         ("`platform-backup status edge`", "no backup"),

@@ -180,7 +180,8 @@ def test_an_image_that_the_registry_does_not_have_yet_is_taken_from_its_source(t
         {"name": name, "digest": digest, "source": f"oci:{source}"}
         for name, source in (("new", f"{tmp_path}/layout:image"), ("moved", registry.home / "clean"))
     ]
-    _code, shown = play(tmp_path, registry, GATE, [f"{registry.address}/{each['name']}@{digest}" for each in listed], registry_images=listed)
+    images = [f"{registry.address}/{each['name']}@{digest}" for each in listed]
+    _code, shown = play(tmp_path, registry, GATE, images, registry_images=listed)
     assert len(results(tmp_path)["new"]["problems"]) == 2, shown
     assert "could not be scanned" in results(tmp_path)["moved"]["problems"][0]
 

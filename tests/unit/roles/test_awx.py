@@ -98,7 +98,8 @@ def test_the_playbook_reads_every_variable_of_its_survey(template: str) -> None:
     for variable in SURVEYS[template]:
         file, way = READ_ELSEWHERE.get(variable, ("", ""))
         assert re.search(way, code, re.MULTILINE), variable
-        assert re.search(rf"\b{variable}\b", (REPOSITORY / file).read_text(encoding="utf-8") if file else code), variable
+        reader = (REPOSITORY / file).read_text(encoding="utf-8") if file else code
+        assert re.search(rf"\b{variable}\b", reader), variable
 
 
 @pytest.mark.parametrize("template", TEMPLATES)
