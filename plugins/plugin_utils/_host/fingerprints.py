@@ -121,7 +121,7 @@ def without_paths(entry: Values) -> dict[str, t.Any]:
     if entry["role"] != APP_ROLE:
         return dict(entry)
     names = sorted({route["host"] for route in entry["routes"]})
-    return {**entry, "routes": names, "probe": {**entry["probe"], "requests": uptime.request_of(entry)}}
+    return {**entry, "routes": names, "probe": {**entry["probe"], "requests": uptime.request_of(dict(entry))}}
 
 
 def without_routes(values: Values) -> dict[str, t.Any]:
