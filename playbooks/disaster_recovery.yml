@@ -18,8 +18,8 @@
 # - `restore_together`: `true` returns all stores to the last moment that they share, up to `restore_to`. By default each
 #   has its own newest backup, which loses less, but lets the stores of an application disagree.
 # - `restore_check`: `false` skips the check of the backups. Use it if the backup host cannot restore until this run has set it up.
-# plugins/plugin_utils/_rollout/sequences/recovery.py has the sequences.
 - name: Check the backups, and build the platform, empty
+  # plugins/plugin_utils/_rollout/sequences/recovery.py has the sequences.
   import_playbook: internal/run.yml
   vars:
     rollout_sequence: recovery
