@@ -10,7 +10,7 @@
   import_playbook: internal/roll_call.yml
 
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Back up
   hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"

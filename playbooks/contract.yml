@@ -7,7 +7,7 @@
 # Options:
 # - `contract_confirm` (required): the value of `platform_name`.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Refuse a platform without the example API
   hosts: "{{ lookup('novacorrente.platform.hosts', 'none' if groups['api'] | default([]) else 'managed') }}"

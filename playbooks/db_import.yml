@@ -13,7 +13,7 @@
 # - `db_import_host`: the member that has the dump. Default: the first by name.
 # - `db_import_from`: the database to take from an archive of MongoDB that has several.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Check what is asked for
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

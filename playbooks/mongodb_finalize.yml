@@ -11,7 +11,7 @@
 # - `mongodb_finalize_confirm` (required): the value of `platform_name`.
 # - `mongodb_finalize_burn_in`: the burn-in time in seconds. Default: 604800 (7 days).
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Check what is asked for
   hosts: mongodb

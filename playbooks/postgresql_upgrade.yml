@@ -13,7 +13,7 @@
 # - `postgresql_upgrade_timeout`: seconds after which the conversion is rolled back. Default: 25.
 # - `postgresql_upgrade_backup`: `false` skips the backups and the dry run. No rollback is possible after the switch then.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Check what is asked for
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

@@ -12,7 +12,7 @@
 # - `preview_hours`: when it expires. Default: `platform_preview_hours`.
 # - `preview_file`: a file on the controller that gets the list of previews as JSON.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Check the options
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

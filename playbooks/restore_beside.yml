@@ -16,7 +16,7 @@
   import_playbook: internal/roll_call.yml
 
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Restore beside the platform
   hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"

@@ -6,7 +6,7 @@
 # - `run_tables`: a list of tables, such as `-e run_tables='["weather"]'`. Default: all.
 # - `run_timeout`: how many times to poll for the result, a second apart. Default: 300.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Run the pipeline
   hosts: api

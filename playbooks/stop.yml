@@ -9,7 +9,7 @@
 #   `stop_tier` is an alias.
 # - `stop_confirm` (required): the value of `platform_name`.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Check what is asked for
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

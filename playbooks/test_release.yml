@@ -14,7 +14,7 @@
   import_playbook: internal/roll_call.yml
 
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Check the options
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

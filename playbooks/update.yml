@@ -10,7 +10,7 @@
 # - `update_retry`: `true` tries the newest image even if it has failed, was rolled back, or is too new.
 # - `update_file`: a file on the controller that gets the name of the image that is tried, if there is one.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Choose and test an update
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"

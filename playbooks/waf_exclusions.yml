@@ -7,7 +7,7 @@
 # Options:
 # - `waf_exclusions_file`: also write the proposals to this file on the controller. Give an absolute path.
 - name: Check the inventory
-  import_playbook: internal/inventory.yml
+  import_playbook: internal/begin.yml
 
 - name: Propose exclusions of the web application firewall
   hosts: edge

@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What a job needs before all else, once a run. In: begin_loads, false if the engine loads the CA.
+# It fails if the inventory has no hosts, where a play of a group would end with status 0.
 # The play has no hosts without a fact cache, platform_state_hosts and platform_inventory_source.
 - name: Begin the run
   hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'begin') }}"

@@ -113,22 +113,17 @@ class Questions(Inputs):
         return by_ansible.questions(self.run.catalog, self.reported)
 
     def ask_tests(self) -> t.Sequence[Values]:
-        if self.variables.get("rollout_wants") == "rollback" and self.groups.get("backup"):
-            return release_tests.to_recall(self.tiers, self.reported)
         is_wanted = any(entry["update"]["tested"] for entry in self.tiers.values())
         return release_tests.due(self.tiers, self.reported) if is_wanted else []
 
     def ask_work(self) -> list[Values]:
         """What the engine has handed to Ansible, as playbooks/internal/tasks/work.yml reads it."""
-        found: list[Values] = [{"name": each.name, "hosts": each.hosts, **each.options} for each in self.tasks]
+        tasks = [work for work in self.run.record.place.handed if isinstance(work, Tasks)]
+        found: list[Values] = [{"name": each.name, "hosts": each.hosts, **each.options} for each in tasks]
         return found or [{"name": "turns", "hosts": self.managed, "turns": self.ask_handed()}]
 
-    @property
-    def tasks(self) -> list[Tasks]:
-        return [work for work in self.run.record.place.handed if isinstance(work, Tasks)]
-
     def ask_handed(self) -> list[Values]:
-        return [by_ansible.together_as_json(work) for work in self.run.record.place.handed if not isinstance(work, Tasks)]
+        return [by_ansible.together_as_json(work) for work in self.run.record.place.handed if isinstance(work, list)]
 
     def ask_is_new_host(self) -> bool:
         is_set_up = self.host in self.run.record.unchanged.systems

@@ -20,7 +20,7 @@ from .._base import hosts_off
 from .session import Answer
 from .site import Asked, Site, answers_to
 
-NO_AGE = "The controller has no program age, which encrypts what goes into escrow. Install it, or rebuild the execution environment."
+NO_AGE = "The controller has no program age, which encrypts it. Install age, or rebuild the execution environment."
 # What no checkout has: the releases that a host runs and ran, with the digests of their images, and its journal.
 RECORDS = "journal/journal.jsonl */current */proven.json */releases/*/.record */releases/*/compose.yml"
 # Prints something if it has stored the file. One from before a change that was reverted becomes the newest again.
@@ -108,8 +108,9 @@ class Escrow:
         archives = {host: answers.get(host, {}).get("stdout", "") for host in self.site.hosts}
         given = encrypted(json.dumps(archives), self.recipient, "--armor").decode()
         is_whole = len(answers) == len(self.site.value("__platform_hosts"))
-        name = "records.age" if is_whole else f"records-{self.site.value('rollout_only') or 'some-hosts'}.age"
+        part = self.site.value("rollout_only") or "some-hosts"
+        name = shlex.quote("records.age" if is_whole else f"records-{part}.age")
         replacing = " && rm -f records-*.age" if is_whole else ""
-        commands = {host: STORE_RECORDS.format(folder=self.folders[host], name=shlex.quote(name)) for host in self.folders}
+        commands = {host: STORE_RECORDS.format(folder=self.folders[host], name=name) for host in self.folders}
         stored = self.site.on_hosts(commands, lambda host, session: session.command(commands[host] + replacing, given))
         return not any(answer.get("failed") for answer in stored.values())

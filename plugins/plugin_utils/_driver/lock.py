@@ -34,7 +34,7 @@ def on_hosts(controller: AnyController, roots: t.Mapping[str, str], dry: bool = 
 
 
 def take(controller: AnyController, lock: Lock, asked: Answer, ended: threading.Event) -> Answer:
-    """Takes the lock, and renews it until the run has ``ended``, since a gate may wait for longer than the lock lasts."""
+    """Takes the lock, and renews it until the run has ``ended``. A gate may outlast the lock."""
     answer = lock.call(asked)
 
     def keep() -> None:

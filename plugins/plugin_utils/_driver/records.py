@@ -30,7 +30,7 @@ def record_converged(site: Site) -> None:
 
 
 def changes_record(site: Site) -> bool:
-    """Tells whether an application has other volumes or routes than the hosts had noted. Those are part of the system."""
+    """Tells whether an application has other volumes or routes than the hosts had noted."""
     deployed = site.context().deployed
     for apps in deployed.running.values():
         for name, noted in apps.items():

@@ -20,7 +20,8 @@ def find_hosts_off(controller: AnyController) -> None:
     managed, asked = managed_hosts(inventory.catalog, inventory.groups), {}
     with concurrent.futures.ThreadPoolExecutor(32) as pool:
         for host in managed:
-            asked[host] = pool.submit(contextvars.copy_context().run, controller.session(host).command, roll_call.COMMAND)
+            session = controller.session(host)
+            asked[host] = pool.submit(contextvars.copy_context().run, session.command, roll_call.COMMAND)
     answers = {host: future.result() for host, future in asked.items()}
     silent = [host for host in managed if roll_call.is_off(answers[host])]
     hosts_off.note(roll_call.spared(answers, dict(zip(silent, addresses(silent, inventory.hostvars), strict=True))))

@@ -64,7 +64,8 @@ class Exchange:
 
     def confirm(self, sealed: Sealed, answers: Answers) -> None:
         """Records the new copy on the controller, once most hosts have it."""
-        holding, needed = [host for host in self.hosts if answers.get(host) == sealed.text], copies.majority(len(self.hosts))
+        holding = [host for host in self.hosts if answers.get(host) == sealed.text]
+        needed = copies.majority(len(self.hosts))
         if len(holding) < needed:
             raise copies.StateError(
                 f"The CA was saved on {len(holding)} of the {len(self.hosts)} hosts in platform_state_hosts, and "

@@ -39,7 +39,7 @@ class Lazy(t.Mapping[str, t.Any]):
 
 
 class Facts(Lazy):
-    """Has by host what the engine has found, then what the staging of unchanged tiers would have, then its variables."""
+    """Has by host what the engine has found, then the facts of unchanged tiers, then its variables."""
 
     def __init__(self, hosts: t.Collection[str], kept: record.Record, hostvars: Values) -> None:
         super().__init__(hosts, hostvars.__getitem__)

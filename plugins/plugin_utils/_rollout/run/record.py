@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records what has happened in the running rollout. It is one file in the run's directory, to which the tasks add lines.
+"""Records what has happened in the running rollout. It is one file, to which tasks add lines.
 
 A killed run needs none of it: the next one plans from what the hosts run.
 """

@@ -125,7 +125,8 @@ class Recovery(DataWork):
                 yield from self.check_lock()
             if self.run.succeeded() and options.check and not self.in_check_mode:
                 before = {} if rebuilds else (yield from self.read_notes())
-                yield from self.check_backups(stores.recovery_checks(self.stores.backups, running, before, options.tiers))
+                due = stores.recovery_checks(self.stores.backups, running, before, options.tiers)
+                yield from self.check_backups(due)
         except Refusal as cause:
             self.engine.end(f"Nothing was changed. {cause}")
 
@@ -160,7 +161,7 @@ class Recovery(DataWork):
             reach = shlex.join(["platform-backup", "reach", *restored, *options.time_arguments])
             said = (yield from ask(kinds.Command(f"{reach} 2>&1", host=host))).output.strip()
             if "OUT_OF_REACH" in said:
-                advice = "Give one of those times, or newest. If the tier still serves, backup.yml adds its latest writes."
+                advice = "Give one of those times, or newest. If the tier serves, backup.yml adds its latest writes."
                 raise Refusal(f"restore_to is {options.to}. {said} {advice}")
         if tiers["serving"]:
             yield self.end_drills()
@@ -198,7 +199,7 @@ class Recovery(DataWork):
         if written.failed:
             self.engine.end(f"{self.backup_host}: {written.message}")
         elif failed := (yield from self.hold_by_marks(self.waiting_for(notes))):
-            self.engine.end(*(f"Applications on {host} could not be stopped: {cause}." for host, cause in failed.items()))
+            self.engine.end(*(f"Applications on {host} could not be stopped: {failed[host]}." for host in failed))
 
     def hold_by_marks(self, names: t.Sequence[str]) -> Calls[Causes]:
         """Holds applications without the record of what should run, which may be lost."""
