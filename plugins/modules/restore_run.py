@@ -32,3 +32,10 @@ EXAMPLES = r"""
 - name: Demand the confirmation
   novacorrente.platform.restore_run: {do: confirm}
 """
+
+RETURN = r"""
+msg:
+  description: Why the restore must not begin.
+  returned: in that case
+  type: str
+"""
