@@ -103,8 +103,7 @@ def release_by_site(site: Site) -> float:
 
 
 def new_route(site: Site) -> float:
-    site.change(waits=False)
-    route = f"/page-{site.release}/"
+    route = f"/page-{time.time_ns()}/"
     site.project.edit("group_vars/all/apps.yml", lambda content: content["platform_apps"][APP]["routes"].append(route))
     return site.corrente("deploy")
 
@@ -211,7 +210,7 @@ ROWS = {
     "release": Row("a release with the defaults and no visitors, s", release, release_by_hand),
     "visited": Row("the same after one look at the page, s", release_after_a_visit, release_by_hand),
     "rollback": Row("a rollback, until the bad release's last answer, s", rollback, release_by_hand),
-    "route": Row("a release with a new route, all waits at zero, s", new_route, release_by_hand),
+    "route": Row("a new path of a route, all waits at zero, s", new_route, release_by_hand, release_without_waits),
     "escrow": Row("a release by `site.yml` with an escrow, s", release_by_site, release_by_hand, add_escrow),
     "requests": Row("requests a second", requests, requests_by_plain_proxy, set_waf("off")),
     "waf": Row("requests a second with the WAF", requests, requests_by_plain_proxy, set_waf("block")),

@@ -22,7 +22,7 @@ def exchange_of(site: Site) -> Exchange:
 def load(site: Site, validates: bool, asks: bool) -> Answer:
     """Answers `refused` if the hosts cannot be asked. The role tls then tries it, and names the cause.
 
-    Unless it ``asks``, it only checks that. A run that ``validates`` reports missing secrets and placeholders itself.
+    Unless it ``asks``, it loads only for a run that ``validates`` and has no CA. That run reports placeholders itself.
     """
     if not site.value("platform_state_hosts") or (validates and not site.context().flag("validate_online", True)):
         return {}
@@ -34,14 +34,15 @@ def load(site: Site, validates: bool, asks: bool) -> Answer:
         return {"refused": not validates or site.value("platform_images") is not None}
     if not isinstance(hosts, list) or len(set(hosts) & set(site.hosts)) != len(hosts):
         return {"refused": True}
-    if not asks:
+    known = exchange.local.known()
+    if not asks and (known or not validates):
         return {}
     commands = {host: copies.read_command(site.value("platform_root", host=host)) for host in hosts}
     said = site.on_hosts(hosts, lambda host, session: session.command(commands[host]))
     answers = {host: copies.read_in(answer.get("stdout", "")) for host, answer in said.items()}
     run.note("answers", answers)
     try:
-        return {"warnings": exchange.load(answers)}
+        return {"warnings": exchange.load(answers), "changed": exchange.local.known() != known}
     except (copies.StateError, OSError):
         return {"refused": True}
 

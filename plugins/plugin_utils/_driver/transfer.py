@@ -23,8 +23,10 @@ class Pushing:
 
 
 def push(site: Site, show: t.Callable[[str], None]) -> Answer:
-    """Copies the images that the registry lacks. `corrente` trusts validation if that has found all that it stages."""
-    staged = site.run.catalog.keys() - site.run.record.unchanged.tiers
+    """Copies the images that the registry lacks. `corrente` trusts validation if that has found the releases."""
+    # The edge is staged for each new route, with the images that it runs.
+    staged = {tier for tier, entry in site.run.catalog.items() if entry["kind"] != "edge"}
+    staged -= set(site.run.record.unchanged.tiers)
     if site.is_lenient and staged <= {tier for tier, _host in site.rendered}:
         return {}
     for host in hosts_off.acting(site.inventory.groups.get("registry", [])):

@@ -20,6 +20,7 @@ class Answer:
     """Holds what any call can answer. ``values`` has the whole JSON, for those who pass it on."""
 
     values: Values
+    changed: bool = False
     failed: bool = False
     # The connection has failed. The call may have been made.
     lost: bool = False

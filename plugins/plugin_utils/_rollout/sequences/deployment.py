@@ -53,10 +53,10 @@ def rollback(engine: Engine) -> list[Phase]:
 def plan(engine: Engine, inspects: bool = False) -> list[Phase]:
     """Shows what a deployment would change. If it ``inspects`` the hosts first, it skips what has not changed."""
     set_up, checks = SetUp(engine), Validation(engine)
-    reading: list[Phase] = [checks.inspect, set_up.compare] if inspects else []
+    reading: list[Phase] = [*checks.inspecting(), set_up.compare] if inspects else [checks.load_authority]
     leftovers: list[Phase] = [set_up.read_facts, set_up.announce_leftovers, set_up.ask_clusters]
     rollout = [engine.stage, *engine.planning(), engine.end_if_failed]
-    return [checks.load_authority, engine.check_options, *reading, *leftovers, *rollout]
+    return [*reading, engine.check_options, *leftovers, *rollout]
 
 
 def opening(engine: Engine, deploys: bool = False) -> list[Phase]:

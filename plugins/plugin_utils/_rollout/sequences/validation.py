@@ -21,17 +21,27 @@ class Validation:
     deploys: bool = False
 
     def phases(self) -> list[Phase]:
-        return [lambda: self.load_authority(validates=True), self.inspect, self.judge]
+        return [*self.inspecting(), self.judge]
 
-    def begin(self) -> Calls[list[Work]]:
-        """Refuses an inventory whose hosts cannot be asked, before a run without validation connects to them."""
-        answer = yield from ask(kinds.LoadAuthority(validates=False, asks=False))
+    def inspecting(self) -> list[Phase]:
+        """Checks the inventory with the controller's CA while the sessions start. Mostly the hosts have the same."""
+        return [lambda: self.begin(validates=True), self.inspect, self.inspect_with_new_authority]
+
+    def begin(self, validates: bool = False) -> Calls[list[Work]]:
+        """Refuses an inventory whose hosts cannot be asked. Before validation, it loads a CA that is missing."""
+        answer = yield from ask(kinds.LoadAuthority(validates=validates, asks=False))
+        return [self.loading(validates)] if answer.refused else []
+
+    def load_authority(self) -> Calls[list[Work]]:
+        """Takes the CA from the hosts if the controller has another one."""
+        answer = yield from ask(kinds.LoadAuthority(validates=False, asks=True))
         return [self.loading(False)] if answer.refused else []
 
-    def load_authority(self, validates: bool = False) -> Calls[list[Work]]:
-        """Takes the CA from the hosts if the controller has another one."""
-        answer = yield from ask(kinds.LoadAuthority(validates=validates, asks=True))
-        return [self.loading(validates)] if answer.refused else []
+    def inspect_with_new_authority(self) -> Calls[list[Work]]:
+        answer = yield from ask(kinds.LoadAuthority(validates=True, asks=True))
+        if answer.refused:
+            return [self.loading(True)]
+        return (yield from self.inspect()) if answer.changed else []
 
     def loading(self, validates: bool) -> Tasks:
         return Tasks("load", self.engine.everybody, LOADING, {"validates": validates})

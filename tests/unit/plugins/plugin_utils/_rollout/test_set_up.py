@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Which tasks validation and the set-up hand to Ansible, and for which hosts."""
 
+import contextlib
 import dataclasses
 
 import pytest
@@ -167,7 +168,7 @@ VALIDATIONS = {
     "a new address": ({"answers": NEW}, True, "ask_hosts bc, try_address ab"),
     "a new address without a deployment": ({"answers": NEW}, False, "ask_hosts bc"),
     "a new address in a dry run": ({"answers": NEW, "dry": True}, True, "ask_hosts bc"),
-    "the hosts cannot be asked for the CA": ({"answers": {"load_authority": {"refused": True}}}, True, "load abc"),
+    "the hosts cannot be asked for the CA": ({"answers": {"load_authority": {"refused": True}}}, True, "load abc, load abc"),
 }
 
 
@@ -188,3 +189,15 @@ def test_no_host_is_set_up_after_an_error_of_validation():
     case = Case(changed="abc", answers={"findings": FAILED})
     assert not case.go_through([*Validation(case.engine).phases(), *SetUp(case.engine).phases()])
     assert case.run.record.findings == ["It has failed."] and not case.run.record.is_valid
+
+
+@pytest.mark.parametrize(("is_new", "inspections"), [(False, 1), (True, 2)])
+def test_the_inventory_is_checked_again_with_a_newer_ca(is_new, inspections):
+    made, answers = [], {"load_authority": {"changed": is_new}}
+    engine = Case().engine
+    proceeding, answer = engine.proceed(Validation(engine).phases()), None
+    with contextlib.suppress(StopIteration):
+        while True:
+            made.append(proceeding.send(answer).module)
+            answer = answers.get(made[-1], {})
+    assert made.count("inspect") == inspections and made[-1] == "findings"
