@@ -168,7 +168,7 @@ VALIDATIONS = {
     "a new address": ({"answers": NEW}, True, "ask_hosts bc, try_address ab"),
     "a new address without a deployment": ({"answers": NEW}, False, "ask_hosts bc"),
     "a new address in a dry run": ({"answers": NEW, "dry": True}, True, "ask_hosts bc"),
-    "the hosts cannot be asked for the CA": ({"answers": {"load_authority": {"refused": True}}}, True, "load abc, load abc"),
+    "no host tells its CA": ({"answers": {"load_authority": {"refused": True}}}, True, "load abc, load abc"),
 }
 
 
