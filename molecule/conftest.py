@@ -27,6 +27,7 @@ from ansible.inventory.manager import InventoryManager  # noqa: E402
 from ansible.parsing.dataloader import DataLoader  # noqa: E402
 from ansible.plugins.loader import init_plugin_loader  # noqa: E402
 from ansible.template import Templar  # noqa: E402
+from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager  # noqa: E402
 from testinfra.utils.ansible_runner import AnsibleRunner  # noqa: E402
 
@@ -70,7 +71,7 @@ class Inventory:
                     if path.exists():
                         values.update(self.loader.load_from_file(str(path), trusted_as_template=True) or {})
             values.update(self.variable_manager.get_vars(host=self.manager.get_host(host)))
-            values["hostvars"] = {name: self.variable_manager.get_vars(host=self.manager.get_host(name)) for name in self.hosts()}
+            values["hostvars"] = HostVars(self.manager, self.variable_manager, self.loader)
             self.known[host, role] = values
         return self.known[host, role]
 
