@@ -161,7 +161,7 @@ PUT_BACK = {
     the_graph_is_rebuilt_after_the_gates: (1, [Step("data"), Step("write"), Step("undo")]),
     each_host_records_the_set_for_itself: (
         304,
-        [Step("release", fault=Fault("kill", "proven", 1, False)), Step("deploy"), Step("rollback")],
+        [Step("release", fault=Fault("kill", "proven", 2, False)), Step("deploy"), Step("rollback")],
     ),
     the_undo_takes_the_newest_set_of_any_host: (101, [OFF, Step("rollback"), ON, Step("data"), Step("undo")]),
     the_marks_of_a_returned_host_stay: (
