@@ -24,7 +24,9 @@ class Store:
         monkeypatch.setattr(restore.Repository, "snapshots", lambda _repository: self.listed())
         monkeypatch.setattr(restore, "bring_back", self.bring_back)
         monkeypatch.setattr(part("backup.staging"), "back_up", self.back_up)
-        monkeypatch.setattr(part("backup.replacement"), "set_aside", self.set_aside)
+        # A module that was first imported under the patch would keep it.
+        for module in (part("backup.point_return"), part("backup.replacement")):
+            monkeypatch.setattr(module, "set_aside", self.set_aside)
         monkeypatch.setattr(restore, "scratch_in", lambda _settings: contextlib.nullcontext())
 
     def fail(self, step):
