@@ -187,7 +187,7 @@ class Driver:
                 self.display.show_status("Checking the inventory and the hosts")
                 return inspection.inspect(site, **arguments)
             case "findings":
-                return self.show_findings(inspection.judge(site))
+                return self.show_findings(inspection.evaluate(site))
             case "push":
                 return transfer.push(site, self.display.show_status)
             case "escrow":

@@ -87,7 +87,7 @@ def inspect(site: Site, online: bool) -> dict[str, list[str]]:
     return {"unasked": unasked, "new_address": trying}
 
 
-def judge(site: Site) -> Validation:
+def evaluate(site: Site) -> Validation:
     """Adds the answers of the hosts to the findings. Leaves the whole result in `site.validated`."""
     inputs = site.context()
     hosts = [host for host in hosts_off.present(site.hosts) if host not in inputs.left_out]

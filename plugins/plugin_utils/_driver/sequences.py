@@ -64,10 +64,14 @@ def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
     return phases_on_data(name, site, engine)
 
 
-def phases_on_data(name: str, site: Site, engine: Engine) -> list[Phase]:
+def stores_and_backup_host(site: Site) -> tuple[Stores, str]:
     inputs = site.context()
-    stores = Stores(inputs.raw, inputs.templar)
-    given = engine, stores, "".join(hosts_off.acting(inputs.groups.get("backup", ()))), site.checks
+    return Stores(inputs.raw, inputs.templar), "".join(hosts_off.acting(inputs.groups.get("backup", ())))
+
+
+def phases_on_data(name: str, site: Site, engine: Engine) -> list[Phase]:
+    stores, host = stores_and_backup_host(site)
+    given = engine, stores, host, site.checks
     match name:
         case "recovery":
             return Recovery(*given).building()
@@ -86,16 +90,15 @@ def phases_on_data(name: str, site: Site, engine: Engine) -> list[Phase]:
         return [Tasks("facts", engine.everybody, options={"as_root": True})]
 
     if name == "restore":
-        sharing = inputs.deployed.sharing() if stores.options.app else {}
-        work = restore.Restore(*given, home=site.value("backup_home", host=given[2]), sharing=sharing).phases()
+        sharing = site.context().deployed.sharing() if stores.options.app else {}
+        work = restore.Restore(*given, home=site.value("backup_home", host=host), sharing=sharing).phases()
     else:
         work = data_rollback_of(site, engine).phases()
     return [confirm, *deployment.opening(engine), read_facts, *work, *Ending(engine).phases()]
 
 
 def data_rollback_of(site: Site, engine: Engine) -> DataRollback:
-    inputs = site.context()
-    host = "".join(hosts_off.acting(inputs.groups.get("backup", ())))
+    stores, host = stores_and_backup_host(site)
     app, point = str(site.value("rollback_app") or ""), str(site.value("rollback_point") or "")
-    stores, sharing = Stores(inputs.raw, inputs.templar), inputs.deployed.sharing()
+    sharing = site.context().deployed.sharing()
     return DataRollback(engine, stores, host, site.checks, app=app, point=point, sharing=sharing)

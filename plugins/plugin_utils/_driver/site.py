@@ -56,7 +56,7 @@ class Site:
         self.views: dict[str, Inputs] = {}
         self.rendered: dict[tuple[str, str], list[Call]] = {}
         self.raw: dict[str, Values] = {}
-        # The result of validation, once it has been judged in this process.
+        # The result of validation, once it has been evaluated in this process.
         self.validated: Values = {}
         self.surveyed: Survey | None = None
         # Whether the certificates and services need no check while their last one is recent.

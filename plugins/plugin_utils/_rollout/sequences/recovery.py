@@ -120,7 +120,7 @@ class Recovery(DataWork):
                 raise Refusal(" ".join(problems))
             if any(running.values()):
                 yield from Validation(self.engine).inspect(online=False)
-                yield from Validation(self.engine).judge()
+                yield from Validation(self.engine).evaluate()
             if self.run.succeeded():
                 yield from self.check_lock()
             if self.run.succeeded() and options.check and not self.in_check_mode:

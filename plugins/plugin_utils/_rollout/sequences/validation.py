@@ -21,7 +21,7 @@ class Validation:
     deploys: bool = False
 
     def phases(self) -> list[Phase]:
-        return [*self.inspecting(), self.judge]
+        return [*self.inspecting(), self.evaluate]
 
     def inspecting(self) -> list[Phase]:
         """Checks the inventory with the controller's CA while the sessions start. Mostly the hosts have the same."""
@@ -56,7 +56,7 @@ class Validation:
             found.append(Tasks("try_address", edges, "try the virtual address"))
         return found
 
-    def judge(self) -> Calls[None]:
+    def evaluate(self) -> Calls[None]:
         """Shows the findings, and ends the run if one is an error."""
         answer = yield from ask(kinds.ShowFindings())
         if answer.failed:
