@@ -1,52 +1,135 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measures the first deployment of inventories/prod on three new hosts, and a second run. Prints Markdown.
+"""Measures inventories/prod on three new hosts, from the first deployment to a roll of all tiers. Prints Markdown.
 
-    python tests/benchmarks/bench_owner.py [--beside COMMIT]
+    python tests/benchmarks/bench_owner.py [--beside COMMIT] [--only ROW ...]
 
-It removes the demo's hosts. The commit has to accept today's inventory and images.
+It removes the demo's hosts, unless E2E_KEEP=1. The commit has to accept today's inventory and images.
+The row `idle` reads the hosts' cgroups, and needs root.
 """
 
-from __future__ import annotations
-
 import argparse
+import os
 import pathlib
+import subprocess
+import sys
 import time
+import typing as t
 
-from harness import demo, lab_hosts, released, support
+import bench_idle
+from plays import write_files
 
+from harness import demo, lab_hosts, load, released, support
 
-def deploy(checkout: pathlib.Path, log: str) -> tuple[float, support.Run]:
-    began = time.monotonic()
-    process = support.start_playbook(log, inventory=demo.DEMO.inventory, checkout=checkout, **demo.DEMO.environment())
-    run = support.Run(process.wait(2400), (support.OUTPUT / f"{log}.log").read_text(), 0)
-    assert run.code == 0, run.text[-4000:]
-    return time.monotonic() - began, run
+SETTLE_SECONDS, IDLE_SECONDS = 60, 60
 
 
-def measure(checkout: pathlib.Path, name: str) -> float:
+class Platform(t.NamedTuple):
+    """The demo's hosts, driven from a checkout."""
+
+    checkout: pathlib.Path
+    name: str
+
+    def run(self, log: str, *words: str) -> float:
+        environment = support.environment(**demo.DEMO.environment(), PYTHONPATH=str(self.checkout / "cli"))
+        began, file = time.monotonic(), support.OUTPUT / f"bench-owner-{self.name}-{log}.log"
+        with open(file, "w") as output:
+            streams = {"stdin": subprocess.DEVNULL, "stdout": output, "stderr": subprocess.STDOUT}
+            done = subprocess.run(words, cwd=self.checkout, env=environment, timeout=3600, **streams)
+        assert done.returncode == 0, file.read_text()[-4000:]
+        return time.monotonic() - began
+
+    def play(self, log: str, playbook: str = "site.yml") -> float:
+        return self.run(log, "ansible-playbook", playbook, "-i", "inventories/demo")
+
+    def under_load(self, log: str, variables: t.Mapping[str, object], *words: str) -> float:
+        write_files(demo.DEMO.inventory, {f"group_vars/all/zz_{log}.yml": dict(variables)})
+        with load.Load(load.token(), pause=1.5) as clients:
+            seconds = self.run(log, sys.executable, "-P", "-m", "corrente", "-e", "demo", "deploy", *words)
+        print(f"{self.name}, {log}: {len(clients.failures)} of {clients.requests} requests failed", file=sys.stderr)
+        assert (clients.failures, clients.lost()) == ([], [])
+        return seconds
+
+
+def first_deployment(platform: Platform) -> float:
     demo.DEMO.remove()
+    demo.create(demo.own_settings())
+    seconds = platform.play("first")
+    platform.play("pipeline", "playbooks/run_pipeline.yml")
+    return seconds
+
+
+def second_run(platform: Platform) -> float:
+    return platform.play("second")
+
+
+def idle(_platform: Platform) -> float:
+    time.sleep(SETTLE_SECONDS)
+    hosts = [bench_idle.Host(name) for name in lab_hosts.DEMO]
+    before = sum(host.seconds() for host in hosts)
+    time.sleep(IDLE_SECONDS)
+    return 100 * (sum(host.seconds() for host in hosts) - before) / IDLE_SECONDS
+
+
+def release(platform: Platform) -> float:
+    return platform.under_load("release", {"api_version": time.strftime("bench-%H%M%S")}, "api")
+
+
+def all_tiers(platform: Platform) -> float:
+    """Each setting gives its tier another release, which is the same to those who use it."""
+    step = int(time.time()) % 97 + 1
+    changed = {
+        "minio_stale_upload_hours": 168 + step,
+        "redis_max_clients": 4000 + step,
+        "mongodb_slow_ms": 150 + step,
+        "neo4j_tx_log_size": f"{16 + step}m",
+        "edge_haproxy_memory_mib": 256 + step,
+    }
+    changed |= {f"{name}_memory_mib": size + step for name, size in (("api", 1024), ("worker", 1024), ("frontend", 128))}
+    return platform.under_load("tiers", changed)
+
+
+ROWS = {
+    "first": ("first deployment, s", first_deployment),
+    "second": ("second run, s", second_run),
+    "idle": ("idle, % of a core", idle),
+    "release": ("a release of the API under load, s", release),
+    "tiers": ("a roll of all tiers under load, s", all_tiers),
+}
+
+
+def measure(platform: Platform, rows: t.Sequence[str]) -> dict[str, float]:
+    found = {}
     try:
-        demo.create(demo.own_settings())
-        first, _run = deploy(checkout, "bench-owner-first")
-        second, run = deploy(checkout, "bench-owner-second")
+        with support.using(demo.DEMO.inventory):
+            for row in rows:
+                found[row] = ROWS[row][1](platform)
+                print(f"{platform.name}, {row}: {found[row]:.0f}", file=sys.stderr, flush=True)
     finally:
         if not support.KEEP:
             demo.DEMO.remove()
-    changed = sum(host["changed"] for host in run.recap().values())
-    print(f"| {name} | {first:.0f} | {second:.0f} | {changed} |", flush=True)
-    return first
+    return found
+
+
+def earlier(commit: str) -> Platform:
+    checkout = released.check_out(commit)
+    for shared in (".lab", ".venv", "inventories/demo"):
+        os.symlink(support.REPO / shared, checkout / shared)
+    return Platform(checkout, commit)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--beside", metavar="COMMIT")
-    commit = parser.parse_args().beside
-    lab_hosts.shut_down_shared()
-    print("| | first deployment, s | second run, s | its changes |\n|---|--:|--:|--:|")
-    then = measure(released.check_out(commit), commit) if commit else 0
-    now = measure(support.REPO, "now")
-    if then:
-        print(f"| ratio | {now / then:.2f} | | |")
+    parser.add_argument("--only", nargs="+", choices=ROWS, default=list(ROWS), help="without `first`, kept hosts")
+    given = parser.parse_args()
+    support.OUTPUT.mkdir(exist_ok=True)
+    lab_hosts.shut_down(lab_hosts.SHARED - {*demo.DEMO.hosts})
+    then = measure(earlier(given.beside), given.only) if given.beside else {}
+    now = measure(Platform(support.REPO, "now"), given.only)
+    print(f"| one run | now | {given.beside or ''} | ratio |\n|---|--:|--:|--:|")
+    for row, value in now.items():
+        compared = f"{then[row]:.0f} | {value / then[row]:.2f}" if then else " | "
+        print(f"| {ROWS[row][0]} | {value:.0f} | {compared} |")
 
 
 if __name__ == "__main__":
