@@ -104,6 +104,7 @@ def measure(names, seconds):
     if {"idle-old", "idle-new"} <= totals.keys():
         pairs = zip(totals["idle-new"], totals["idle-old"], strict=True)
         row(f"ratio to {RELEASE}", *(new / old for new, old in pairs))
+    return totals
 
 
 def main():
@@ -114,7 +115,8 @@ def main():
     parser.add_argument("--demo", action="store_true", help="measure the running hosts of `make demo` instead")
     given = parser.parse_args()
     if given.demo:
-        return measure(list(lab_hosts.DEMO), given.seconds)
+        measure(list(lab_hosts.DEMO), given.seconds)
+        return
     with contextlib.ExitStack() as stack:
         if not given.measure_only:
             for name in given.hosts:

@@ -10,6 +10,7 @@ The row `idle` reads the hosts' cgroups, and needs root.
 import argparse
 import os
 import pathlib
+import re
 import subprocess
 import sys
 import time
@@ -53,6 +54,10 @@ class Platform(t.NamedTuple):
 def first_deployment(platform: Platform) -> float:
     demo.DEMO.remove()
     demo.create(demo.own_settings())
+    if platform.checkout != support.REPO:
+        # Before version 0.6, the example has no switch.
+        main = demo.DEMO.inventory / "group_vars/all/main.yml"
+        main.write_text(re.sub(r"(?m)^platform_presets: .*\n", "", main.read_text()))
     seconds = platform.play("first")
     platform.play("pipeline", "playbooks/run_pipeline.yml")
     return seconds
@@ -64,10 +69,7 @@ def second_run(platform: Platform) -> float:
 
 def idle(_platform: Platform) -> float:
     time.sleep(SETTLE_SECONDS)
-    hosts = [bench_idle.Host(name) for name in lab_hosts.DEMO]
-    before = sum(host.seconds() for host in hosts)
-    time.sleep(IDLE_SECONDS)
-    return 100 * (sum(host.seconds() for host in hosts) - before) / IDLE_SECONDS
+    return sum(share for share, *_memory in bench_idle.measure(list(lab_hosts.DEMO), IDLE_SECONDS).values())
 
 
 def release(platform: Platform) -> float:
