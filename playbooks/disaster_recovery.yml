@@ -8,6 +8,7 @@
 #
 # The backups of stores that still serve are loaded into temporary servers and checked before anything stops.
 # Applications start only once all their data are back. Until then, their visitors get the maintenance page.
+# With `restore_tier`, one host may be off if it is not in the groups of these tiers. A member that it had is kept from starting again.
 # You can run it again: tiers that are already restored are left alone. A tier is not backed up until its data is restored, so that an empty backup never
 # becomes the newest. To abandon a recovery, remove `<backup_directory>/recovery.json`.
 #
@@ -18,6 +19,10 @@
 # - `restore_together`: `true` returns all stores to the last moment that they share, up to `restore_to`. By default each
 #   has its own newest backup, which loses less, but lets the stores of an application disagree.
 # - `restore_check`: `false` skips the check of the backups. Use it if the backup host cannot restore until this run has set it up.
+- name: Find out whether a host is off
+  import_playbook: internal/roll_call.yml
+  vars: {__needs_all_hosts: "{{ not restore_tier | default('') }}"}
+
 - name: Check the backups, and build the platform, empty
   # plugins/plugin_utils/_rollout/sequences/recovery.py has the sequences.
   import_playbook: internal/run.yml

@@ -13,5 +13,7 @@ minor_changes:
     The example's ``registry_sources`` have moved to that file."
   - validate - ``SERVICE_UNUSED`` names a store that no application uses. Such a Neo4j needs no outbox.
   - prometheus - the entry page draws the panels of an application's ``dashboard``.
+  - corrente - ``recover --store neo4j`` brings a store whose only host is off up on another host, from its newest
+    backup. The old member stays stopped when its host returns. The alert ``GraphHostDown`` names the command.
 bugfixes:
   - corrente - ``db tunnel`` prints the address and the login of Neo4j as variables. Its drivers refused the URL.

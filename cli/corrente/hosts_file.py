@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Puts other servers in the place of the hosts in hosts.yml, and keeps the file's other bytes."""
+"""Puts other servers or hosts in the place of those in hosts.yml, and keeps the file's other bytes."""
 
 from __future__ import annotations
 
@@ -61,6 +61,16 @@ class HostsFile:
             for key, value in entry.items():
                 file.set(["all", "hosts", name, key], value)
         file.save()
+
+    def with_member(self, group: str, old: str, new: str) -> YamlFile:
+        """Returns the unsaved file in which ``new`` has the place of a group's ``old`` host. Raises Failure."""
+        file, keys = YamlFile(self.path), ["all", "children", group, "hosts"]
+        if file.names(*keys) != [old]:
+            advice = f"Put {new} in its place by hand, and run this again."
+            raise Failure(f"{old} is not in the group {group} by {'.'.join(keys)} in {self.path}.", advice)
+        file.set([*keys, new], {})
+        file.set([*keys, old], None)
+        return file
 
     def forget_key(self, login: Login) -> None:
         name = login.host if login.port in (0, 22) else f"[{login.host}]:{login.port}"

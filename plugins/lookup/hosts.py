@@ -116,9 +116,9 @@ TERMS = (
 LISTS = ("names", "changed names", "off", "lock hosts", "state hosts", "single tiers")
 
 
-def is_roll_call_due(variables: t.Mapping[str, t.Any]) -> bool:
+def is_roll_call_due(variables: t.Mapping[str, t.Any], templar: t.Any) -> bool:
     is_small = len(variables["groups"]["all"]) < lock_hosts.COUNT
-    return not (is_small or variables.get("__needs_all_hosts") or hosts_off.are_known())
+    return not (is_small or templar.template(variables.get("__needs_all_hosts", False)) or hosts_off.are_known())
 
 
 class LookupModule(LookupBase):
@@ -159,7 +159,7 @@ class LookupModule(LookupBase):
         preload(self._loader)
         if terms[0] in ("at once", "skip the rest", "go on", "end without update"):
             return ["nobody"]
-        if terms[0] == "roll call" and not is_roll_call_due(variables):
+        if terms[0] == "roll call" and not is_roll_call_due(variables, self._templar):
             return ["nobody"]
         if terms[0] in ("all", "none"):
             return ["all" if terms[0] == "all" else "nobody"]

@@ -93,8 +93,9 @@ def everywhere(settings: Settings, tier: str) -> tuple[Copies, list[Failure]]:
 
 def may_miss_newest(settings: Settings, tier: str, copies: Copies) -> bool:
     """Whether a backup host that is off may have a newer backup. A host that a recovery has rebuilt cannot know."""
+    reported = highest_elsewhere(settings, tier)
     highest = max((snapshot.position[0] for _repository, snapshot in copies), default=0)
-    return bool(recovery(settings)) or highest_elsewhere(settings, tier) > highest
+    return reported > highest if reported else bool(recovery(settings))
 
 
 def find(settings: Settings, tier: str, moment: float | None, all_answer: bool = False) -> Found:

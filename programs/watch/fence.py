@@ -58,13 +58,15 @@ class Fence:
     def cause(self, labels: t.Mapping[str, str], desired: Desired | None = None) -> str:
         """Returns why a container must not run. Each counts with its own release, since two run during a switch."""
         desired = desired or Desired.of(self.known())
+        if labels.get(TIER) in reconcile.replaced_on(desired, self.host):
+            return reconcile.REPLACED
         if labels.get(TIER) not in desired.apps or labels.get(ONE_OFF, "").lower() == "true":
             return ""
         return stored.Fence(self.root, labels[TIER], desired, self.host).cause(labels.get(LABEL_RELEASE, ""))
 
     def running_behind(self) -> list[Json]:
         desired = Desired.of(self.known())
-        listed = self.engine.listed() if desired.apps else []
+        listed = self.engine.listed() if desired.apps or desired.replaced else []
         return [each for each in listed if each["State"] not in STOPPED and self.cause(each["Labels"], desired)]
 
     def stop_member(self, containers: list[Json]) -> None:
@@ -136,6 +138,7 @@ class Fence:
         desired = Desired.of(self.known())
         fenced = stored.fenced(self.root, desired, self.host)
         behind = [app for app in fenced if fenced[app] != reconcile.MOVED and app not in desired.held]
+        behind += reconcile.replaced_on(desired, self.host)
         found = [Sample("platform_member_behind", 1, {"tier": app}) for app in behind]
         for name, app in desired.apps.items():
             if app.singleton:

@@ -3,15 +3,13 @@
 
 from __future__ import annotations
 
-import contextlib
-import json
 import shlex
 import typing as t
 
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
-from corrente import builds, new_servers, playbooks, recovery, summary
+from corrente import builds, new_servers, playbooks, recovery, store_recovery, summary
 from corrente.confirmation import confirm
 from corrente.direct.children import Children
 from corrente.errors import Failure
@@ -20,33 +18,15 @@ from corrente.inventory import Inventory
 from corrente.project import Project, pass_project
 
 
-def having(children: Children, tests: dict[str, str]) -> list[str]:
-    """The hosts that answer, and on which their shell command succeeds."""
-    if children.obstacle:
-        cause = f"This command does not work, because {children.obstacle}."
-        raise Failure(cause, "Run the playbook disaster_recovery.")
-    sessions = {host: children.session(host) for host in tests}
-    return [host for host, session in sessions.items() if not session.command(tests[host]).get("failed")]
-
-
-def record_on(children: Children, host: str, path: str) -> dict[str, t.Any]:
-    """That of a recovery, a rebuild or a growth that has not ended. Empty if there is none."""
-    with contextlib.suppress(ValueError, TypeError):
-        return dict(json.loads(children.session(host).command(f"cat {shlex.quote(path)}").get("stdout", "")))
-    return {}
-
-
 def check_lost(file: HostsFile, may_go_on: bool) -> None:
     """A recovery would replace the data of a site that runs, or write to its bucket. Its own earlier run goes on."""
     inventory, command = file.inventory, file.inventory.project.command
-    first = inventory.groups["backup"][0]
-    path = f"{inventory.value('backup_directory', host=first, role='backup')}/recovery.json"
     members = {
         host: f"ls -d {shlex.quote(inventory.value('platform_root', host=host))}/*/current" for host in file.names
     }
     with Children(inventory) as children:
-        alive = having(children, members)
-        record = record_on(children, first, path) if alive and may_go_on else {}
+        alive = store_recovery.having(children, members)
+        record = store_recovery.record_of(children) if alive and may_go_on else {}
     if not alive or stores.is_of_whole_site(record):
         return
     servers = ", ".join(file.login_of(host).host for host in alive)
@@ -63,11 +43,15 @@ def check_lost(file: HostsFile, may_go_on: bool) -> None:
 
 @click.command()
 @click.argument("servers", required=False)
+@click.option("--store", metavar="NAME", help="Recover only this store, whose one host is off, on another host.")
+@click.option("--on", metavar="HOST", help="That other host. Default: the one with the least to run.")
 @click.option("--to", default="newest", metavar="TIME", help="A time in UTC. Default: newest.")
 @click.option("--together", is_flag=True, help="Return all stores to one moment. That loses up to 15 minutes more.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask.")
 @pass_project
-def recover_command(project: Project, servers: str | None, to: str, together: bool, yes: bool) -> None:
+def recover_command(
+    project: Project, servers: str | None, store: str | None, on: str | None, to: str, together: bool, yes: bool
+) -> None:
     """Build a lost site on empty SERVERS, and restore its data. After an interruption, run it again.
 
     It needs the project, the vault's password and the bucket with the backups. Images that were lost are built
@@ -75,11 +59,17 @@ def recover_command(project: Project, servers: str | None, to: str, together: bo
 
     \b
       corrente recover root@203.0.113.9
+      corrente recover --store neo4j
     """
     moment, file = recovery.moment_of(to), HostsFile(Inventory(project))
     if not file.inventory.groups.get("backup"):
         advice = f"Put the new server into hosts.yml, and run {project.command('deploy')}."
         raise Failure(f"The inventory {project.environment} has no backups.", advice)
+    if (store and (servers or together)) or (on and not store):
+        raise click.UsageError("--on needs --store, and that takes neither SERVERS nor --together.")
+    if store:
+        store_recovery.recover(file, store, on or "", moment, yes)
+        return
     before = [file.login_of(name) for name in file.names]
     logins = before if servers is None else logins_in(servers, "SERVERS", len(before))
     places, platform = list(map(place_of, logins)), file.inventory.value("platform_name")

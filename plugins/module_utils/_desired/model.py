@@ -130,6 +130,8 @@ class Desired:
     operations: list[Operation] = dataclasses.field(default_factory=list)
     # By tier, the hosts whose derived data are from before a restore.
     stale: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    # By store, the hosts that were off while it was recovered on others. A member there has old data.
+    replaced: dict[str, list[str]] = dataclasses.field(default_factory=dict)
 
     @property
     def held(self) -> list[str]:

@@ -27,6 +27,7 @@ MOVE = "move"
 
 MISSED_ROLLOUT, MISSED_RESTORE = "has missed a rollout", "was not started after a restore of its data"
 MOVED = "was moved off this host, or removed"
+REPLACED = "has the data from before a recovery on another host"
 
 # By tier, its hosts.
 Placement = t.Mapping[str, t.Sequence[str]]
@@ -63,6 +64,11 @@ def why_fenced(app: App | None, host: str, release: str, started: float) -> str:
     if started < app.epoch:
         return MISSED_RESTORE
     return "" if any(has(each, host, release) for each in app.allowed) else MISSED_ROLLOUT
+
+
+def replaced_on(desired: Desired, host: str) -> list[str]:
+    """Returns the stores whose member on a host must not run."""
+    return [tier for tier, hosts in desired.replaced.items() if host in hosts]
 
 
 def fenced_releases(app: App, host: str, member: Member) -> dict[str, str]:
@@ -160,6 +166,7 @@ def reconcile(desired: Desired, hosts: t.Mapping[str, Host]) -> list[Action]:
         for tier, stale in desired.stale.items():
             if host in stale:
                 later.append(Action(REBUILD, tier, host, "has data from before a restore"))
+        later += [Action(REMOVE, tier, host, REPLACED) for tier in replaced_on(desired, host)]
     held = {action.name for action in later if action.kind == RESUME}
     for name, app in desired.apps.items():
         if name not in held:

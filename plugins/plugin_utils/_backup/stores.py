@@ -126,6 +126,23 @@ def without_hosts(found: Backups, after: t.Container[str], off: t.Container[str]
     return {"problems": problems, "notes": notes}
 
 
+def is_movable(backup: t.Mapping[str, t.Any]) -> bool:
+    """Whether a recovery can put a store's only member on another host."""
+    return len(backup["hosts"]) == 1 and not backup["follows"] and "applications" not in backup
+
+
+def needed_host(found: Backups, tiers: t.Collection[str], backup_host: str, off: t.Iterable[str]) -> str:
+    """Returns why a recovery of these tiers cannot go on without a host that is off, or nothing."""
+    for host in off:
+        if host == backup_host:
+            return f"{host} is off, and is the only backup host."
+        for name, backup in found.items():
+            if host in backup["hosts"] and (not tiers or name in tiers or backup["follows"] in tiers):
+                cause = f"{host} is off, and a recovery of {name} needs all its hosts. Start it or replace it."
+                return f"{cause} `corrente recover --store {name}` uses another host." if is_movable(backup) else cause
+    return ""
+
+
 def restore_plan(
     catalog: t.Mapping[str, Entry],
     found: Backups,

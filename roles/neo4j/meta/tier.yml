@@ -45,6 +45,17 @@ offers:
   proxy: {listen: 7687}
 update: {downgrade: never, renewal: restart}
 collector: {driver: neo4j, ports: {neo4j: 7473}}
+alerts:
+  # It has no label `member`, so HostDown does not inhibit it. A graph that an applier fills needs no recovery.
+  - alert: GraphHostDown
+    expr: >-
+      max by (tier) (member:up{tier="neo4j"} and on (member) max by (member) (member:up) == 0)
+      and count by (tier) (member:up) == 1 and on () count(count by (member) (member:up)) > 2
+      unless on () up{tier="applier"}
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: The only host of Neo4j is down. Start it, or run corrente recover --store neo4j.
 probe:
   kinds:
     - {name: neo4j, through: [edge, mongodb, applier], writes_through: api, budget: {gap: 5}}

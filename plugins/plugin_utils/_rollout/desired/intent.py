@@ -226,6 +226,11 @@ def place(desired: Desired, run: Run, hosts: t.Mapping[str, Host]) -> None:
             app.singleton, app.active = False, ""
         if not app.hosts and not app.left:
             del desired.apps[name]
+    for tier, replaced in list(desired.replaced.items()):
+        # Nothing can be set aside on a host that has left the inventory.
+        replaced[:] = [host for host in replaced if host in run.facts]
+        if not replaced:
+            del desired.replaced[tier]
     for tier, stale in list(desired.stale.items()):
         stale[:] = [host for host in stale if tier in run.catalog and host in run.catalog[tier]["hosts"]]
         if not stale:

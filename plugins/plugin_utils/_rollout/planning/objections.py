@@ -44,6 +44,10 @@ def against(run: Run, origin: str, resumed: t.Collection[str], overwrites: bool)
         return unobserved(run) or against_rollback(run)
     changing = [name for name, planned in run.plan["tiers"].items() if planned["new"] or planned["roll"]]
     found = unobserved(run) + [f"{name} {HELD}" for name in run.held(resumed) if name in changing]
+    for name in changing:
+        for host in set(run.desired.replaced.get(name, ())).intersection(run.catalog[name]["hosts"]):
+            advice = f"Run `git pull`, or give the group {name} the host of that recovery."
+            found.append(f"{name} on {host} {reconcile.REPLACED}. {advice}")
     for name in () if overwrites or run.apart else changing:
         # Each job of CI or AWX has a new clone, which has not seen a rollback by another job.
         if withdrawn := intent.withdrawn_again(run, name, "" if origin == JOB else origin):

@@ -6,20 +6,24 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ..engine import Engine, Phase
 from .ending import Ending
+from .replaced import Replaced
 from .set_up import SetUp
 from .validation import Validation
 
 
-def deployment(engine: Engine) -> list[Phase]:
-    """Brings the hosts and all members to what the inventory describes."""
+def deployment(engine: Engine, recovered: t.Sequence[str] = ()) -> list[Phase]:
+    """Brings the hosts and all members to what the inventory describes. A recovery names its ``recovered`` stores."""
     set_up, ending = SetUp(engine), Ending(engine)
     return [
         *Validation(engine, deploys=True).phases(),
         set_up.check_images,
         set_up.ask_clusters,
         *opening(engine, deploys=True),
+        *Replaced(engine).phases(recovered),
         set_up.record_lists,
         *set_up.phases(defers_monitoring=True),
         set_up.ask_other_hosts,

@@ -40,7 +40,8 @@ class Refusal(Exception):
 @dataclasses.dataclass
 class Recovery(DataWork):
     def building(self) -> list[Phase]:
-        return [*self.checking(), self.note_missing, *deployment(self.engine), self.give_repositories]
+        empty = deployment(self.engine, recovered=self.stores.options.tiers)
+        return [*self.checking(), self.note_missing, *empty, self.give_repositories]
 
     def starting_again(self) -> list[Phase]:
         return [self.release_applications, *deployment(self.engine), self.end]
@@ -54,7 +55,7 @@ class Recovery(DataWork):
 
     @property
     def backup_hosts(self) -> list[str]:
-        return list(self.engine.groups.get("backup", ()))
+        return [host for host in self.engine.groups.get("backup", ()) if host not in self.run.off]
 
     def home(self, host: str) -> str:
         return settings_of(self.engine.platform.context(host))["backup_home"]
@@ -110,6 +111,8 @@ class Recovery(DataWork):
         try:
             if not self.backup_host:
                 raise Refusal("The inventory has no host in the group backup.")
+            if problem := stores.needed_host(self.stores.backups, options.tiers, self.backup_host, self.run.off):
+                raise Refusal(problem)
             if rebuilds and (problems := self.emptied()["problems"]):
                 raise Refusal(" ".join(problems))
             yield from self.check_confirmation()

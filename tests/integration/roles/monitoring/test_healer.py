@@ -150,6 +150,16 @@ def test_a_member_that_is_behind_is_stopped_during_a_rollout_and_with_a_lock_hos
     assert "platform_member_behind" not in published(app)
 
 
+def test_a_store_that_was_recovered_on_another_host_is_stopped(healers):
+    data = healers["data1"]
+    data.engine.running = {"cache": "old"}
+    stored.store(healers["ops1"].settings["root"], Desired(100, replaced={"redis": ["data1"]}).as_dict())
+    assert data.fence.learn()
+    data.fence.enforce(data.busy)
+    data.step()
+    assert (data.engine.stopped, published(data)["platform_member_behind"]) == (["cache"], 1)
+
+
 @pytest.mark.parametrize(("answering", "marked"), [(True, ["api-old"]), (False, [])])
 def test_the_engine_is_kept_from_starting_only_what_is_behind(healers, tmp_path, monkeypatch, answering, marked):
     miss_a_deployment(healers).lift("new", 100)

@@ -38,6 +38,7 @@ def answers(proxy):
 UP = 'uptime_probe_success{app="shop"}'
 DISK = {"node_filesystem_size_bytes": 40 * 2**30, "node_filesystem_files": 10**6, "node_filesystem_readonly": 0}
 HOST = {'up{job="hosts",member="h1"}': 1}
+OTHERS = {probe("exporter", "h2"): 1, probe("exporter", "h3"): 1}
 # By alert, or by alert and severity, `for` or tier: minutes, the series that fire it, and those that do not. A number is a constant.
 CASES = {
     "AlertmanagerAlone": one("alertmanager_cluster_members", 1, 2),
@@ -71,6 +72,8 @@ CASES = {
     # Ten minutes without a success are an outage, unless the application has never been up.
     "ErrorBudgetBurning critical": one(UP, "1x5 0x10 1x5", "0x15 1x5", 18),
     "ErrorBudgetBurning warning": one(UP, "1 0x4 1x30", "1 0x3 1x30", 25),
+    "GraphHostDown": one(probe("exporter"), 0, 1, beside={probe("neo4j"): 0, **OTHERS}),
+    "GraphHostDown again": one(probe("neo4j", "h2"), "_", 1, beside={probe("neo4j"): 0, **OTHERS}),
     "HealerStalled": one('platform_healing_checked_timestamp_seconds{member="h1"}', 0, NOW, beside=HOST),
     "HealingBlocked": (20, {'platform_healing_blocked{reason="quorum"}': 1}, {'platform_healing_blocked{reason="gave_up"}': 1}),
     "HealingGaveUp": one("platform_healing_gave_up", 1, 0),

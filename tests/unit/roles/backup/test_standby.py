@@ -146,6 +146,23 @@ def test_a_graph_on_a_host_that_is_off_is_rebuilt_later_or_stops_the_restore(has
     assert [kind for kind, texts in stores.without_hosts(found, after, off).items() if texts] == expected
 
 
+@pytest.mark.parametrize(
+    ("tiers", "backup_host", "off", "said"),
+    [
+        (["neo4j"], "b", ["c"], ""),
+        (["neo4j"], "b", ["a"], "`corrente recover --store neo4j` uses another host."),
+        (["neo4j"], "c", ["c"], "is the only backup host."),
+        (["mongodb"], "b", ["c"], "Start it or replace it."),
+        ([], "b", ["c"], "Start it or replace it."),
+        ([], "b", [], ""),
+    ],
+)
+def test_a_recovery_goes_on_only_without_a_host_that_its_stores_do_not_need(tiers, backup_host, off, said):
+    found = {"neo4j": {"hosts": ["a"], "follows": ""}, "mongodb": {"hosts": ["a", "b", "c"], "follows": ""}}
+    problem = stores.needed_host(found, tiers, backup_host, off)
+    assert problem.endswith(said) and bool(problem) == bool(said)
+
+
 def test_a_rollback_with_data_needs_one_member_of_each_application():
     assert with_data.without_hosts({"shop": {"a": None, "b": {"current": "r"}}}, ["a"]) == {"shop": {"b": {"current": "r"}}}
     with pytest.raises(with_data.Refusal, match="shop runs only on a"):
