@@ -91,11 +91,8 @@ def recover(file: HostsFile, store: str, asked: str, moment: str, yes: bool) -> 
         children.find_hosts_off()
         if host not in hosts_off.names():
             check_unfinished(children, store, host)
-        elif hosts_off.acting(inventory.groups["backup"]) == [host]:
-            raise Failure(
-                f"{host} is the only backup host too.", "Start it, or replace it: docs/runbooks/member-lost.md."
-            )
         else:
+            check_lost(children, store, host, hosts_off.present(file.names))
             old, host = host, new_host(inventory.catalog, hosts_off.present(file.names), asked)
             edited = file.with_member(store, old, host)
     if not yes:
