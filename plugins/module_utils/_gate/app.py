@@ -139,8 +139,11 @@ def beside_old(seen: Evaluation, snapshot: Snapshot, first: Snapshot | None, tar
 
 def has_evidence(snapshot: Snapshot, first: Snapshot | None, wanted_visits: int) -> bool:
     """Whether the gate may end before its time. A canary has the old release ``beside`` it, and needs the pages of both."""
-    if not (wanted_visits and first and snapshot.own):
+    if not (wanted_visits and first):
         return False
+    # A member without a port shows nothing but that it stays up.
+    if snapshot.own is None:
+        return True
     if snapshot.beside is None:
         # Since the proxy's start, which may have been before it could first be asked.
         return snapshot.own.requests >= evidence.FEWEST_ANSWERS and not snapshot.own.errors
@@ -148,8 +151,9 @@ def has_evidence(snapshot: Snapshot, first: Snapshot | None, wanted_visits: int)
     new, old = snapshot.own.by_page, snapshot.beside.by_page
     if new is None or old is None or (snapshot.peers and sum(peers) < FEWEST_REQUESTS):
         return False
-    new_first, old_first = ((each.by_page or {}) if each else {} for each in (first.own, first.beside))
-    return evidence.is_enough(pages.compare(new_first, new, old_first, old), old_first, old, wanted_visits)
+    old_first = (first.beside.by_page or {}) if first.beside else {}
+    # All answers of the new release count, also those from before this gate.
+    return evidence.is_enough(pages.compare({}, new, old_first, old), old_first, old, wanted_visits)
 
 
 def counts_of(proxy: Proxy, by_page: bool) -> pages.Pages:

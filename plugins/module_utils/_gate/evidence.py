@@ -11,6 +11,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate import
 FEWEST_ANSWERS = 20
 # The share of the old release's visits that must be for pages which the new release has answered too.
 COVERAGE = 0.99
+# Visits in an hour below which a page, or a whole site, is unlikely to get one while a canary waits.
+RARE_PAGE, QUIET_SITE = 10, 100
 
 
 def visits_of(counts: pages.Pages) -> dict[str, int]:
@@ -24,7 +26,8 @@ def is_enough(comparison: pages.Comparison, old_first: pages.Pages, old: pages.P
     old_visits, earlier_visits = visits_of(old), visits_of(old_first)
     is_visited = comparison.visits or any(count > earlier_visits.get(name, 0) for name, count in old_visits.items())
     # A few visits in an hour, such as the operator's own, are no reason to wait for the next one.
-    if not is_visited and sum(old_visits.values()) < wanted_visits:
+    if not is_visited and sum(old_visits.values()) < max(wanted_visits, QUIET_SITE):
         return True
-    covered = sum(old_visits.get(page.name, 0) for page in comparison.visited)
-    return comparison.visits >= wanted_visits and covered >= COVERAGE * sum(old_visits.values())
+    usual = {name: count for name, count in old_visits.items() if count >= RARE_PAGE}
+    covered = sum(usual.get(page.name, 0) for page in comparison.visited)
+    return comparison.visits >= wanted_visits and covered >= COVERAGE * sum(usual.values())

@@ -150,6 +150,8 @@ class PlannedTier(t.TypedDict):
     at_once: bool
     canary: str
     compared: list[str]
+    # How many members change at the same time after the first one.
+    batch: t.NotRequired[int]
     elections: int
     outage: str
     unavailable: bool

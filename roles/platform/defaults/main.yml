@@ -210,9 +210,10 @@ platform_light_idle: >-
 __platform_shared_shim: io.containerd.runc.v2.group=novacorrente
 __platform_on_demand: /bin/bash /usr/local/lib/platform/on-demand
 platform_canary_seconds: 60
-platform_canary_requests: "{{ 0 if __platform_sets_waits else 100 }}"
+platform_canary_requests: "{{ 0 if __platform_sets_waits else 20 }}"
 # hostvars lacks the defaults of roles.
 __platform_sets_waits: "{{ 'platform_canary_seconds' in hostvars[inventory_hostname] or 'rollout_gate_healthy_time' in hostvars[inventory_hostname] }}"
+__platform_quick_interval: "{{ hostvars[inventory_hostname].rollout_gate_interval | default(0.5) }}"
 platform_canary_patience: 300
 platform_canary_metrics: {}
 # For reactions of the module files, followed by units: a command that enables and starts them, and its check.

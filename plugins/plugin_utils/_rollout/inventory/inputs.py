@@ -137,9 +137,12 @@ class Inputs(Variables):
         outages = list(self.variables.get("rollout_accept_outages") or ())
         run, failed = self.run, members.failed_hosts(self.tiers, facts, everything)
 
+        # An inventory that states its own waits has them between any two members.
+        batches = self.flag("rollout_parallel", True) and bool(self.variables.get("platform_canary_requests"))
+
         def planned(*refused: str) -> Plan:
             given = (self.tiers, everything, gates, zones, leaders, policy)
-            return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused, failed)
+            return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused, failed, batches)
 
         found = planned()
         refused = [*objections, *self.deployed.refusals(found)]

@@ -6,10 +6,12 @@ The plan refuses what is known to go wrong. It promises nothing: each member's g
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from ....module_utils._gate.contract import POLICIES, STRICT
 from ....module_utils._release.model import RELOAD
+from ..._apps.tier import ROLE
 from ..._catalog.descriptor import complete
 from ..model import Plan, PlannedTier, Values
 from . import plan_text
@@ -35,6 +37,7 @@ def plan(
     tests: t.Mapping[str, t.Mapping[str, str]] | None = None,
     objections: t.Sequence[str] = (),
     failed: t.Mapping[str, t.Sequence[str]] | None = None,
+    batches: bool = False,
 ) -> Plan:
     """Decodes the JSON and makes the plan, see the filter rollout_plan. A tier outside `catalog` gets the defaults."""
     if policy not in POLICIES:
@@ -52,6 +55,8 @@ def plan(
         refused, left = left, refused
         tiers = [tier for tier in tiers if not against[tier.name]]
     planned = {tier.name: planned_tier(tier, zones, stagger(tier, tiers)) for tier in tiers}
+    for tier in tiers if batches else ():
+        planned[tier.name]["batch"] = batch_of(tier)
     changes = sum(len(tier["new"]) + len(tier["roll"]) for tier in planned.values())
     ending = plan_text.ending(tiers, refused, left, changes)
     text = "\n".join([*plan_text.sentences(tiers, planned, dry), *ending])
@@ -124,6 +129,12 @@ def planned_tier(tier: Tier, zones: Zones, further: int) -> PlannedTier:
             for member in tier.members
         },
     }
+
+
+def batch_of(tier: Tier) -> int:
+    """Returns half of the members if their old releases serve until the new ones do. The others keep warm caches."""
+    is_replaced = tier.starts_first and tier.descriptor["role"] == ROLE
+    return math.ceil(len(tier.members) / 2) if is_replaced and all(each.other_release for each in tier.rolled) else 1
 
 
 def elections_of(tier: Tier) -> int:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import math
 import typing as t
 
 from ....module_utils._gate.contract import WAIT
@@ -21,13 +22,18 @@ def changing(tier: Tier, planned: PlannedTier) -> list[Member]:
     return [members[host] for host in (*planned["new"], *planned["roll"])]
 
 
+def step_of(planned: PlannedTier, host: str) -> int:
+    """Returns the number of a member's turn. The first member is alone."""
+    return 1 + math.ceil(planned["roll"].index(host) / planned.get("batch", 1))
+
+
 def rows(tiers: t.Sequence[Tier], planned: Planned) -> list[str]:
     """Returns the table's heading, and a row for each member that changes."""
     found: list[tuple[str, ...]] = []
     for tier in tiers:
         own = planned[tier.name]
         for member in changing(tier, own):
-            step = "start" if member.host in own["new"] else "together" if tier.together else str(own["roll"].index(member.host) + 1)
+            step = "start" if member.host in own["new"] else "together" if tier.together else str(step_of(own, member.host))
             role = ", ".join(filter(None, [*member.leads, member.holds, "canary" if member.host == own["canary"] else ""]))
             found.append((tier.name, step, member.host, role, member.why or member.state))
     return aligned([COLUMNS, *found]) if found else []
@@ -69,6 +75,8 @@ def lines_of(tier: Tier, planned: PlannedTier, dry: bool) -> t.Iterator[str]:
     steps = [f"start {', '.join(new)}{' together' if len(new) > 1 else ''}"] if new else []
     if tier.together and len(names) > 1:
         steps.append(f"{', '.join(names)} together")
+    elif len(names) > 2 and (batch := planned.get("batch", 1)) > 1:
+        steps.append(f"{names[0]}, then {', '.join(names[1:])}, up to {batch} at a time")
     elif names:
         steps.append(", then ".join(filter(None, [", ".join(names[:-1]), names[-1]])))
     yield f"{tier.name}: {', '.join(['; '.join(steps), *costs(planned)])}"

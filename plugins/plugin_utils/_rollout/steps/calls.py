@@ -8,8 +8,9 @@ import json
 import shlex
 import typing as t
 
-from ....module_utils._gate.contract import BEFORE, FINAL, FORCED, PREFLIGHT
+from ....module_utils._gate.contract import BEFORE, EARLY_HEALTHY_TIME, FINAL, FORCED, PREFLIGHT
 from ....module_utils._release.model import CHANGED, SLOTS, project_of
+from ..._apps.tier import ROLE
 from ..._backup import holds
 from ..._base import hosts_off
 from ..._monitoring.silences import alertmanagers_on
@@ -26,6 +27,8 @@ __all__ = ["CONTROLLER", "Application", "Call", "Context", "Unresolved"]
 
 # How long a member has to stay healthy after a restore. Its release has run before.
 RESTARTED_SECONDS = 5
+# The time in which clients notice that a member is back. An application's proxy tells that by itself.
+NOTICE_SECONDS = 3
 
 
 def of(at: HostStep, context: Context) -> t.Sequence[Call]:
@@ -169,7 +172,9 @@ def question(at: HostStep, context: Context) -> Question:
         found["not_before"] = at.switched["begun"]
     if step.since == "reboot" and (rebooted := at.earlier.get(steps.Work.name, {}).get("rebooted")):
         found["not_before"] = rebooted
-    return {**found, **timing(step, settings)}
+    # The variable is 0 if the inventory states its own waits.
+    shorter = by_evidence(step, run, settings) if settings.get("platform_canary_requests") else {}
+    return {**found, **timing(step, settings), **shorter}
 
 
 def timing(step: steps.Asking, settings: Settings) -> Question:
@@ -188,6 +193,24 @@ def timing(step: steps.Asking, settings: Settings) -> Question:
         deadline = max(int(settings["platform_canary_patience"]), int(seconds) + 1)
         return {"min_healthy_time": seconds, "healthy_deadline": deadline, "required": True}
     return {}
+
+
+def by_evidence(step: steps.Asking, run: Run, settings: Settings) -> Question:
+    """Shortens a gate that has its own measure of a member. Other gates keep the whole time."""
+    entry, planned = run.catalog[step.tier], run.plan["tiers"].get(step.tier)
+    if entry["remote"] or not (entry["role"] == ROLE or steps.Gate.name in entry["calls"]):
+        return {}
+    # New members have only the final gate, whose polls have to span a crash.
+    if step.step == "gate restarted" or (step.phase == FINAL and not (planned and not planned["new"])):
+        return {}
+    found = Question(interval=settings["__platform_quick_interval"])
+    if step.reloads or not (step.step == "gate after" or step.lasting):
+        return found
+    if step.brief:
+        found["min_healthy_time"] = 0 if entry["role"] == ROLE and entry["ports"] else NOTICE_SECONDS
+    elif entry["role"] != ROLE:
+        found["min_healthy_time"] = EARLY_HEALTHY_TIME
+    return found
 
 
 def gate(at: HostStep, step: steps.Gate, context: Context) -> list[Call]:

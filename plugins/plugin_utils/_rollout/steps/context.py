@@ -53,6 +53,7 @@ class Settings(t.TypedDict, total=False):
     __platform_prometheus: list[str]
     __recovery_holds: bool
     __rollout_backup_seconds: int
+    __platform_quick_interval: float
 
 
 class Application(t.NamedTuple):

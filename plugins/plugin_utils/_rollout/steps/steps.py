@@ -84,6 +84,8 @@ class Asking(Step):
     once: bool = False
     # A gate before a member's turn has to pass for as long as a gate after it.
     lasting: bool = False
+    # Another gate watches the release for longer: that of an earlier member, or the canary that follows.
+    brief: bool = False
     reloads: bool = False
 
 

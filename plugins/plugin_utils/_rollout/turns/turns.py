@@ -92,18 +92,35 @@ def with_lasting_gate(taken: t.Sequence[Step]) -> list[Step]:
     return found
 
 
+def with_brief_gate(taken: t.Sequence[Step]) -> list[Step]:
+    found: list[Step] = []
+    for step in taken:
+        if isinstance(step, steps.Gate) and step.step == "gate after":
+            found.append(dataclasses.replace(step, brief=True))
+        else:
+            found.append(step)
+    return found
+
+
 def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool) -> list[Turn]:
-    """Returns one turn a member, or one for all that go together and have equal steps."""
+    """Returns one turn a member, or one for those that go together or in a batch, and have equal steps."""
     entry, planned = run.catalog[tier], run.plan["tiers"][tier]
     groups: list[tuple[list[Step], dict[str, Staged]]] = []
+    # Whether a member has been watched with the release. A reload or a restart shows nothing of a new one.
+    is_watched = False
     for host, told in staged.items():
-        taken = release.member_steps(entry, told, way, together or is_down(planned), canary_of(planned, host))
+        canary = canary_of(planned, host)
+        taken = release.member_steps(entry, told, way, together or is_down(planned), canary)
         if not groups and way == FORWARD and has_unwatched(run, tier, staged):
             taken = with_lasting_gate(taken)
-        if together and groups and groups[-1][0] == taken:
+        if not together and (is_watched or (way == FORWARD and canary == release.PEERS)):
+            taken = with_brief_gate(taken)
+        has_room = is_watched and groups and len(groups[-1][1]) < planned.get("batch", 1)
+        if (together or has_room) and groups and groups[-1][0] == taken:
             groups[-1][1][host] = told
         else:
             groups.append((taken, {host: told}))
+        is_watched |= is_other_release(told)
     seen, found = list(planned["new"]), []
     for taken, members in groups:
         found.append(member_turn(run, tier, members, taken, way, [] if way == BACK else seen))
