@@ -26,6 +26,8 @@ from .metrics import Sample
 
 log = logging.getLogger(__name__)
 STOPPED = ("created", "exited", "dead", "removing")
+# A killed switch can leave containers of a release that is not the current one.
+ASKING_SECONDS = 30
 
 
 class Fence:
@@ -35,6 +37,8 @@ class Fence:
         self.copy = stored.read(self.root)
         # When this program has started, and when it last began to read a majority of the lock hosts with success.
         self.started, self.confirmed = time.monotonic(), float("-inf")
+        # The generation and the time at which the containers were last compared, although no member was fenced.
+        self.generation, self.asked = 0.0, float("-inf")
 
     def known(self) -> Json:
         """Returns the newest copy. The one in memory counts too, since a full disk may not take it."""
@@ -69,6 +73,14 @@ class Fence:
         listed = self.engine.listed() if desired.apps or desired.replaced else []
         return [each for each in listed if each["State"] not in STOPPED and self.cause(each["Labels"], desired)]
 
+    def may_run_behind(self) -> bool:
+        """Tells whether the engine has to be asked. Mostly the files show that nothing is fenced."""
+        desired, now = Desired.of(self.known()), time.monotonic()
+        if desired.generation != self.generation or now - self.asked > ASKING_SECONDS:
+            self.generation, self.asked = desired.generation, now
+            return True
+        return bool(desired.replaced or stored.fenced(self.root, desired, self.host))
+
     def stop_member(self, containers: list[Json]) -> None:
         """The proxy stops last, so that the application has its services to the end."""
         labels = containers[0]["Labels"]
@@ -98,7 +110,7 @@ class Fence:
 
     def enforce(self, busy: threading.Lock) -> None:
         """``busy`` keeps the healer's other thread out. The claim does not, as it belongs to the whole process."""
-        if not self.running_behind():
+        if not self.may_run_behind() or not self.running_behind():
             return
         with busy, self.claimed():
             members: dict[str, list[Json]] = {}

@@ -89,7 +89,7 @@ PORT: Spec = {
     "tls": flag("The port shows the tier's certificate. A rotation of the CA checks it."),
     "monitored": flag("Prometheus checks that the port answers, and when its certificate expires. The port of a slot must answer backend.health."),
     "people": flag("Viewers and deployers may connect from their shells. Only for a port that asks for a password."),
-    "on_demand": flag("With platform_light_idle its server stops between requests, so platform_small_monitoring checks it rarely."),
+    "on_demand": flag("With platform_light_idle its server stops between requests, so monitoring checks it rarely."),
 }
 
 CERTIFICATE: Spec = {
