@@ -61,7 +61,9 @@ def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
             return engine.maintaining()
         case "closing":
             return Ending(engine).phases()
-    return phases_on_data(name, site, engine)
+        case "recovery" | "end of recovery" | "rebuild" | "restore" | "rollback with data":
+            return phases_on_data(name, site, engine)
+    raise ValueError(f"rollout_sequence is {name!r}, which is no sequence of _driver/sequences.py.")
 
 
 def stores_and_backup_host(site: Site) -> tuple[Stores, str]:

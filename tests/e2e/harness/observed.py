@@ -61,11 +61,12 @@ def pages() -> list[dict[str, t.Any]]:
     return [json.loads(line) for text in received for line in text.splitlines()]
 
 
-def read(path: str, port: int = 9090) -> str:
+def read(path: str, port: int = 9090, host: str = "") -> str:
     """A page of the monitoring, asked for on its own host, since the firewall admits no other machine."""
+    host = host or ops()
     login = 'echo "user = platform:$(cat /etc/prometheus/platform/password)"'
-    address = shlex.quote(f"https://{support.address(ops())}:{port}{path}")
-    return support.ssh(ops(), f"{login} | curl --silent --fail --insecure --config - {address}")
+    address = shlex.quote(f"https://{support.address(host)}:{port}{path}")
+    return support.ssh(host, f"{login} | curl --silent --fail --insecure --config - {address}")
 
 
 def get(path: str) -> t.Any:

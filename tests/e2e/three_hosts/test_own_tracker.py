@@ -2,11 +2,13 @@
 """An API with Celery, MongoDB, Redis and Neo4j replaces the deployed example."""
 
 import itertools
+import json
+import re
 
 import pytest
 from own_applications import TRACKER
 
-from harness import demo, observed, own_site, support
+from harness import demo, observed, own_site, support, visitors
 
 pytestmark = [pytest.mark.long, pytest.mark.rare]
 
@@ -54,3 +56,43 @@ def test_the_loss_of_the_beat_s_host_loses_no_write_and_doubles_no_tick():
         support.wait_for("MongoDB there", lambda: "(healthy)" in support.ssh(host, "docker ps -f name=mongo"), 180)
     writes.assert_one_outage("the loss of a host", 3, 60)
     assert len(beats()) > len(before)
+
+
+def save(name):
+    status, body = visitors.ask(f"/insights/{name}", "", "PUT", b"{}", {"Content-Type": "application/json"})
+    assert status == 200, body
+
+
+def advised_command():
+    """That of the alert about the graph's host, from the standby's Prometheus."""
+    alerts = json.loads(observed.read("/api/v1/alerts", host="node1"))["data"]["alerts"]
+    firing = [each for each in alerts if each["labels"]["alertname"] == "GraphHostDown" and each["state"] == "firing"]
+    return "".join(re.search(r"(corrente .*)\.$", each["annotations"]["summary"])[1] for each in firing)
+
+
+def test_the_graph_is_recovered_on_another_host_and_the_old_member_serves_nothing():
+    host, running = "node3", "docker ps --quiet --filter label=novacorrente.tier=neo4j"
+    demo.typed("corrente deploy")
+    assert "answers and has neo4j" in demo.typed("corrente recover --store neo4j --yes", succeeds=False).text
+    save("backed-up")
+    demo.typed("corrente backups --now")
+    save("too-late")
+    support.cut_power(host)
+    try:
+        support.wait_for("the alert", advised_command, 300, 5)
+        run = demo.typed(f"{advised_command()} --yes")
+        print(f"The graph was recovered in {run.seconds:.0f} s")
+        assert "Lost: whatever was written between" in run.text
+        save("afterwards")
+    finally:
+        support.boot(host)
+    assert support.ssh(host, running) == ""
+    assert "before a recovery on another host" in demo.typed("corrente status", succeeds=False).text
+    assert f"neo4j: removed from {host}" in demo.typed("corrente deploy").text
+    assert support.ssh(host, f"{running} --all") == ""
+    assert "neo4j" in support.ssh(host, "ls /srv/platform/neo4j/data/.lost/*/databases")
+    names = set(own_site.get("/insights")["neo4j"])
+    assert {"backed-up", "afterwards"} <= names and "too-late" not in names
+    assert "Backed up neo4j" in demo.typed("corrente backups --now").text
+    demo.typed("corrente status")
+    beats()

@@ -197,6 +197,7 @@ def has_evidence(new, old=None, wanted=100, peers=None):
         pytest.param({"GET:/": (99, 0), "probe:/": (70, 0)}, {"GET:/": (5000, 0)}, False, id="the probe is no visitor"),
         pytest.param({"GET:/": (900, 0)}, {"GET:/": (5000, 0), "POST:/pay": (60, 0)}, False, id="a page in use is untested"),
         pytest.param({"GET:/": (900, 0)}, {"GET:/": (5000, 0), "GET:/old": (40, 0)}, True, id="a very rare one is"),
+        pytest.param({"GET:/": (100, 0)}, {"GET:/": (50, 0), "POST:/login": (9, 0)}, True, id="one with few visits"),
         pytest.param({"GET:/": (900, 1)}, {"GET:/": (5000, 0)}, False, id="one error that the old release does not have"),
         pytest.param({"GET:/": (900, 900)}, {"GET:/": (5000, 5000)}, True, id="it fails in both"),
         pytest.param({"GET:/": (900, 0)}, None, False, id="the old release counts no pages"),
@@ -229,3 +230,8 @@ def test_wrong_content_fails_once_the_member_is_warm(seconds, verdict):
     own = Proxy(replicas={"app": Replica(True, dataclasses.replace(OK, seconds=seconds), OK)})
     (reason,) = found(dataclasses.replace(snapshot(own), wrong_content=("lacks a text",)))
     assert (reason.code, reason.verdict) == ("CONTAINER_SMOKE_TEST", verdict)
+
+
+@pytest.mark.parametrize(("wanted", "enough"), [(20, True), (0, False)])
+def test_a_member_without_a_port_has_only_to_stay_up(wanted, enough):
+    assert has_evidence(None, wanted=wanted) is enough
