@@ -244,6 +244,7 @@ def wait_for(
     best: dict[str, float] = {}
     history: collections.deque[tuple[float, tuple[Reason, ...]]] = collections.deque(maxlen=HISTORY)
     while True:
+        asked = clock()
         snapshot = fetch()
         now = clock()
         polls += 1
@@ -286,6 +287,8 @@ def wait_for(
 
         # A little chance, so that gates that began together do not ask together.
         eager = min(timing.interval, timing.eager_interval)
+        # On a busy host, the polls must leave the processor to the member that is starting.
+        eager = max(eager, min(now - asked, Timing.interval))
         pause = (timing.interval if verdict == PASS else eager) * random.uniform(0.9, 1.0)
         if verdict == PASS and successes >= timing.successes:
             pause = min(pause, unproven)
