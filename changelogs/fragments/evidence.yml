@@ -5,5 +5,6 @@ minor_changes:
     ``rollout_gate_healthy_time`` or ``platform_canary_seconds`` keeps its waits, one member at a time.
   - rollout - a canary needs 20 requests of visitors in place of 100 (``platform_canary_requests``), and does not wait
     for pages with fewer than 10 visits in an hour.
+  - rollout - a canary no longer takes the requests of Prometheus and of the uptime check for visitors.
   - platform - with ``platform_light_idle``, a proxy checks only the master of Redis while that works, and monitoring
     polls every 30 s also without ``platform_small_monitoring``.

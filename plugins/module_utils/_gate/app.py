@@ -151,9 +151,10 @@ def has_evidence(snapshot: Snapshot, first: Snapshot | None, wanted_visits: int)
     new, old = snapshot.own.by_page, snapshot.beside.by_page
     if new is None or old is None or (snapshot.peers and sum(peers) < FEWEST_REQUESTS):
         return False
-    old_first = (first.beside.by_page or {}) if first.beside else {}
-    # All answers of the new release count, also those from before this gate.
-    return evidence.is_enough(pages.compare({}, new, old_first, old), old_first, old, wanted_visits)
+    new_first, old_first = ((each.by_page or {}) if each else {} for each in (first.own, first.beside))
+    # The good answers from before this gate count too. Errors from then are those of its start.
+    errors = {name: pages.Count(count.errors, count.errors) for name, count in new_first.items()}
+    return evidence.is_enough(pages.compare(errors, new, old_first, old), old_first, old, wanted_visits)
 
 
 def counts_of(proxy: Proxy, by_page: bool) -> pages.Pages:

@@ -235,3 +235,11 @@ def test_wrong_content_fails_once_the_member_is_warm(seconds, verdict):
 @pytest.mark.parametrize(("wanted", "enough"), [(20, True), (0, False)])
 def test_a_member_without_a_port_has_only_to_stay_up(wanted, enough):
     assert has_evidence(None, wanted=wanted) is enough
+
+
+@pytest.mark.parametrize(("errors", "enough"), [(4, True), (6, False)])
+def test_answers_from_before_the_canary_count_as_evidence_and_errors_of_the_start_do_not(errors, enough):
+    old = counting({"GET:/": (500, 0)})
+    first = dataclasses.replace(snapshot(counting({"GET:/": (20, 4)})), beside=old)
+    now = dataclasses.replace(snapshot(counting({"GET:/": (26, errors)})), beside=old)
+    assert app.has_evidence(now, first, 20) is enough
