@@ -16,4 +16,8 @@ minor_changes:
   - corrente - ``recover --store neo4j`` brings a store whose only host is off up on another host, from its newest
     backup. The old member stays stopped when its host returns. The alert ``GraphHostDown`` names the command.
 bugfixes:
+  - site - a deployment removes the members of a store whose group is gone, and stopped ones on hosts that have left the
+    group. Their data stay. They kept running behind a closed firewall, and made every run set up all hosts.
+  - site - with ``leave_data``, an old release that loses a removed store no longer fails the run, and the recovery
+    point leaves that store out.
   - corrente - ``db tunnel`` prints the address and the login of Neo4j as variables. Its drivers refused the URL.

@@ -69,7 +69,8 @@ options:
   enough_requests:
     description:
       - Above V(0), V(after) passes once the member has been healthy for 10 seconds and has answered 20 requests without a server error.
-      - A canary also needs this many requests of visitors, on pages that had 99 % of the old release's visits. Pages with fewer than 10 in an hour do not count.
+      - A canary also needs this many requests of visitors, on pages that had 99 % of the old release's visits.
+        Pages with fewer than 10 in an hour do not count.
       - It needs none if no visitor has come since it began, and the old release had fewer than this many or 100 in the last hour.
       - A member without a port needs only the 10 seconds.
     type: int
@@ -223,7 +224,8 @@ def main() -> t.NoReturn:
 
     def evaluate(snapshot: app.Snapshot, question: contract.Question, earlier: contract.Earlier[app.Snapshot]) -> contract.Evaluation:
         seen = app.evaluate(snapshot, question, earlier, params["canary"], hints)
-        if question.phase == contract.AFTER and is_canary(params) == (snapshot.beside is not None):
+        is_compared = snapshot.own is not None and is_canary(params)
+        if question.phase == contract.AFTER and is_compared == (snapshot.beside is not None):
             seen = dataclasses.replace(seen, enough=app.has_evidence(snapshot, earlier.first, params["enough_requests"]))
         if params["beside_seconds"] is None:
             return seen

@@ -25,14 +25,14 @@ def test_the_example_is_replaced():
     advice = own_site.replace_example(TRACKER)
     assert "Delete the group minio" in advice and "leave one host in the group neo4j" in advice
     assert own_site.get("/") == version
-    assert not {tier for _host, tier in support.releases()} & {"frontend", "scheduler", "applier"}
+    assert not {tier for _host, tier in support.releases()} & {"frontend", "scheduler", "applier", "minio"}
     demo.typed("corrente status")
 
 
 def test_a_release_with_a_migration_fails_no_request():
     version, before = own_site.write_release("tracker", "tracker"), beats()
     with own_site.writing("/insights") as writes:
-        assert "recovery point" in demo.typed("corrente deploy").text
+        assert "api: recovery point" in demo.typed("corrente deploy").text
     writes.assert_none_failed("a release")
     assert own_site.get("/") == version and len(beats()) == len(before) + 1
 

@@ -144,6 +144,10 @@ class Retire(MemberCall, module="release", state="retired"):
     """Stops the old release."""
 
 
+class RemoveMember(MemberCall, module="release", state="removed"):
+    """Removes a member's containers and releases. Its data stay."""
+
+
 class RecordAsGood(MemberCall, module="release", state="proven", keep_releases=0):
     answer = answers.ReleaseAnswer
     set: str

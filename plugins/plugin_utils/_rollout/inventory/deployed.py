@@ -14,13 +14,15 @@ from ..._apps import known_clusters, left_data, ownership, relatives
 from ..._apps.inventory import Applications, former_clusters, reported_by
 from ..._apps.leftovers import fact_of, leftovers
 from ..._apps.load import clusters_of
-from ..._apps.records import data_names_of
+from ..._apps.records import VOLUMES, data_names_of
 from ..._backup import sharing
 from ..._base.playbook_options import names_in
-from ..._catalog.catalog import managed_hosts
+from ..._catalog.catalog import managed_hosts, unplaced
+from ..._catalog.sources import own_sources
 from ..model import Plan, Values
 from ..planning.objections import HELD
 from ..run.survey import Survey
+from ..sequences import teardown
 from .variables import Variables
 
 
@@ -74,12 +76,27 @@ class Deployed:
             others=[host for host in own if host not in managed and host not in inputs.left_out],
             clusters=[] if is_limited else self.cluster_names(),
             leftovers=leftovers(inputs.catalog, {host: fact_of(own[host]) for host in own}),
+            left_stores=self.left_stores(members),
             left_in_clusters=[name for host in own for name in own[host].get("__app_kubernetes_removed", ())],
             is_narrowed=self.is_narrowed(),
             former=self.former(),
             clusters_before=self.cluster_lists(has_ended=False),
             clusters_after={} if is_limited else self.cluster_lists(has_ended=True),
         )
+
+    def left_stores(self, members: t.Mapping[str, t.Sequence[str]]) -> dict[str, list[str]]:
+        """An inventory that accepts TIER_LEFT wants them to run."""
+        names = {host: [name for name in own if name not in self.running.get(host, ())] for host, own in members.items()}
+        is_accepted = "TIER_LEFT" in self.inputs.variables.get("platform_accept_risks", ())
+        return {} if is_accepted else teardown.left_stores(unplaced(own_sources()), self.inputs.groups, names)
+
+    def stranded(self) -> dict[str, list[str]]:
+        """Returns by application the removed stores without which its running release fails."""
+        found: dict[str, set[str]] = {}
+        for apps in self.running.values():
+            for name in apps.keys() & self.option("leave_data"):
+                found.setdefault(name, set()).update(set(apps[name].get("uses", ())) - self.inputs.catalog.keys())
+        return {name: sorted(stores) for name, stores in found.items() if stores}
 
     def former(self) -> dict[str, left_data.Former]:
         """The new list of data without an owner, for each host that has another."""
@@ -114,7 +131,9 @@ class Deployed:
             data[name] = list(self.applications.wanted(name, None)["data"])
             for apps in self.running.values():
                 data[name] += apps.get(name, {}).get("data", ())
-            data[name] = [item for item in data[name] if not self.is_derived(item["tier"])]
+            # A store may have left the inventory with this run.
+            kept = [item for item in data[name] if item["tier"] == VOLUMES or item["tier"] in self.inputs.catalog]
+            data[name] = [item for item in kept if not self.is_derived(item["tier"])]
         return sharing.groups(self.inputs.catalog, data)
 
     def groups(self) -> Values:
@@ -182,6 +201,8 @@ class Deployed:
         """Why an application stays as it is, or changes although `deploy_app` names another one."""
         remark = "waits for its data." if self.inputs.flag("__recovery_holds") else HELD
         found = [f"{name} {remark}" for name in self.held if name in plan["tiers"]]
+        for name, stores in self.stranded().items():
+            found.append(f"{name} may fail until its new release serves, because {', '.join(stores)} is removed.")
         only = self.inputs.variables.get("deploy_app", "")
         for name in self.applications.outlines if only else ():
             planned = plan["tiers"].get(name)

@@ -15,7 +15,8 @@ def plan_of(inputs: Inputs) -> dict[str, t.Any]:
     deployed, plan = inputs.deployed, plain(inputs.variables["__probe_plan"])
     if deployed.validated is None:
         return dict(plan)
-    return watched_routes.extended(plan, deployed.running, plain(deployed.validated), deployed.held)
+    wanted = plain(deployed.validated)
+    return watched_routes.extended(plan, deployed.running, wanted, deployed.held, deployed.stranded())
 
 
 def config_of(inputs: Inputs, plan: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

@@ -52,8 +52,14 @@ def add_kind(plan: dict[str, t.Any], name: str) -> str:
     return kind
 
 
-def extended(given: Values, running: Running, wanted: Wanted, held: t.Container[str]) -> dict[str, t.Any]:
-    """``given`` is the result of the filter probe_plan. It stays as it is for an application without a record."""
+def extended(
+    given: Values, running: Running, wanted: Wanted, held: t.Collection[str], stranded: t.Collection[str] = ()
+) -> dict[str, t.Any]:
+    """``given`` is the result of the filter probe_plan. It stays as it is for an application without a record.
+
+    The old release of a ``stranded`` application loses a store, so its routes are asked only at the end.
+    """
+    unwatched = {*held, *stranded}
     plan = {**copy.deepcopy(dict(given)), "afterwards": []}
     kinds = {rows[0]["tier"]: kind for kind, rows in plan["http"].items()}
     records = {name: record for apps in running.values() for name, record in apps.items() if "routes" in record}
@@ -63,11 +69,13 @@ def extended(given: Values, running: Running, wanted: Wanted, held: t.Container[
     for name in [name for name in old if name not in wanted]:
         if successor := successor_of(records[name], running, wanted):
             old.setdefault(successor, []).extend(old.pop(name))
-    for kind in [kind for kind, asked in plan["session_kinds"].items() if asked["app"] in held]:
+    for kind in [kind for kind, asked in plan["session_kinds"].items() if asked["app"] in unwatched]:
         for table in ("session_kinds", "rates", "budget", "limits", "through"):
             del plan[table][kind]
     for name in dict.fromkeys([*kinds, *old, *plan["new"]]) if plan["edges"] else ():
-        if name in held:
+        if name in stranded and name not in held and name in wanted:
+            plan["afterwards"] += rows_of((), wanted[name]["routes"])[1]
+        if name in unwatched:
             for table in ("http", "rates", "budget", "limits", "through"):
                 plan[table].pop(kinds.get(name), None)
             continue

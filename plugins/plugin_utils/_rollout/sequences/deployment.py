@@ -35,6 +35,7 @@ def deployment(engine: Engine, recovered: t.Sequence[str] = ()) -> list[Phase]:
         engine.resume,
         set_up.finish_clusters,
         set_up.remove_leftovers,
+        set_up.remove_stores,
         set_up.forget_clusters,
         set_up.provide_services,
         *ending.phases(deploys=True),

@@ -168,6 +168,20 @@ class SetUp:
         options = {"left": survey.leftovers, "gone": gone, "providers": providers}
         return [Tasks("remove_apps", hosts, "remove applications and their rights", options)]
 
+    def remove_stores(self) -> Calls[None]:
+        """Removes the members of stores that have left. While a host has one, every run sets up all hosts."""
+
+        def on_host(host: str, names: t.Sequence[str]) -> Calls[None]:
+            for name in names:
+                answer = yield from ask(kinds.RemoveMember(tier=name, root=self.engine.root_of(host), host=host))
+                if answer.failed:
+                    self.engine.warnings.append(f"{name} was not removed from {host}: {answer.message}")
+                elif answer.changed:
+                    yield kinds.Say(lines=[f"{name}: removed from {host}. The data stay."], plain=True)
+
+        if self.run.succeeded() and not self.run.dry:
+            yield Together([on_host(host, names) for host, names in self.survey.left_stores.items()])
+
     def forget_clusters(self) -> Calls[None]:
         """Keeps the list after a failure, which may have left applications in a cluster."""
         if self.run.succeeded():

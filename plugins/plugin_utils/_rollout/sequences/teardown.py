@@ -30,6 +30,22 @@ def rebuild(catalog: Tiers, found: Backups, asked: t.Sequence[str]) -> dict[str,
     return {"problems": restore_problems(found, asked, ""), "tiers": emptied}
 
 
+def left_stores(known: Tiers, groups: Groups, members: t.Mapping[str, t.Sequence[str]]) -> dict[str, list[str]]:
+    """Returns by host those of its ``members`` that a deployment removes. Their data stay.
+
+    A store's group is gone, or the host has left it. Validation then has seen the member stopped. One that its cluster
+    has to let go, or to forget, is left to remove_host.yml.
+    """
+    found: dict[str, list[str]] = {}
+    for host, names in members.items():
+        for entry in [known[name] for name in names if name in known and known[name]["kind"] == "data"]:
+            hosts = groups.get(entry["group"], ())
+            is_stopped = entry["validation"]["stoppable"] and "forget" not in entry["hooks"]
+            if not hosts or (host not in hosts and is_stopped):
+                found.setdefault(host, []).append(entry["name"])
+    return found
+
+
 def removal(known: Tiers, catalog: Tiers, groups: Groups, host: str, present: t.Collection[str]) -> dict[str, list[str]]:
     """Plans the removal of a host. ``known`` has the tiers of all roles, and any other one is an application.
 

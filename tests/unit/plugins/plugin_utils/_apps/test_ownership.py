@@ -250,10 +250,10 @@ def test_the_marks_of_a_hold_are_made_and_removed_on_an_empty_host(tmp_path, mon
         assert sorted(path.name for path in tmp_path.rglob("*") if path.is_file()) == files
 
 
-def watched(before, after, new=(), held=(), **options):
+def watched(before, after, new=(), held=(), stranded=(), **options):
     planned = {name: {"new": ["a"], "members": {"a": {}}} for name in new}
     plan = probe_plan(catalog_of(after), {}, {}, planned)
-    plan = watched_routes.extended(plan, {"a": wanted(before)}, wanted(after, **options), held)
+    plan = watched_routes.extended(plan, {"a": wanted(before)}, wanted(after, **options), held, stranded)
 
     def shown(row):
         former = f"{shown(row['before'])} or " if "before" in row else "leaving " * row.get("leaving", False)
@@ -268,6 +268,7 @@ def test_the_probe_asks_every_route_that_is_served_before_or_after():
     root, admin = "web shop.example/", "web shop.example/admin"
     assert watched(two, two) == ([root, admin], [])
     assert watched(one, two) == ([root], [admin])
+    assert watched(one, two, stranded=["web"]) == ([], [root, admin])
     assert watched(one, {"web": {**WEB, "probe": ["/", "/admin"]}}) == ([root, admin], [])
     assert watched(two, one) == ([root, f"leaving {admin}"], [])
     assert watched(one, {"blog": BLOG}) == ([f"leaving {root}"], [])

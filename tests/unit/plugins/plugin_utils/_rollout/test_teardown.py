@@ -61,3 +61,17 @@ def test_a_member_of_mongodb_runs_until_its_set_lets_it_go():
 @pytest.mark.parametrize(("host", "present", "told"), [("a", [], "groups api, edge."), ("c", [], "groups ops."), ("d", ["minio"], "can be replaced")])
 def test_a_host_that_cannot_go(host, present, told):
     assert told in removal(host, *present)["problems"][0]
+
+
+@pytest.mark.parametrize(
+    ("groups", "removed"),
+    [
+        pytest.param(["a", "b"], [], id="it is a member"),
+        pytest.param(["b"], ["neo4j"], id="the others have to let it go, or to forget it"),
+        pytest.param([], ["mongodb", "redis", "neo4j", "minio"], id="the groups are gone"),
+    ],
+)
+def test_a_deployment_removes_the_members_of_stores_that_have_left(groups, removed):
+    stores = ["mongodb", "redis", "neo4j", "minio"]
+    found = teardown.left_stores(unplaced(own_sources()), dict.fromkeys(stores, groups), {"a": [*stores, "edge", "own"]})
+    assert found == ({"a": removed} if removed else {})
