@@ -120,7 +120,8 @@ def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool)
             groups[-1][1][host] = told
         else:
             groups.append((taken, {host: told}))
-        is_watched |= is_other_release(told)
+        # A singleton's standby does not run the release.
+        is_watched |= is_other_release(told) and not entry["update"]["singleton"]
     seen, found = list(planned["new"]), []
     for taken, members in groups:
         found.append(member_turn(run, tier, members, taken, way, [] if way == BACK else seen))

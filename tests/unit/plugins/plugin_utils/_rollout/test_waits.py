@@ -21,6 +21,7 @@ TIERS = {
     "web": (ROLE, {**WORKER, "ports": [{"port": 80, "purpose": "slot a", "from": ["edge"]}]}, True),
     "worker": (ROLE, WORKER, True),
     "stop_first": (ROLE, WORKER, False),
+    "singleton": (ROLE, {"kind": "application", "update": {"singleton": True}}, False),
     "store": ("novacorrente.platform.any", {"calls": ["gate"]}, False),
     "foreign": ("any.role", {}, False),
 }
@@ -56,6 +57,7 @@ def waits(run, by_evidence):
         ("web", "abc", "a:0+60 bc:0", "a:30+60 b:30 c:30"),
         ("worker", "abcde", "a:3+60 bcd:3 e:3", "a:30+60 b:30 c:30 d:30 e:30"),
         ("stop_first", "abc", "a:3+60 b:3 c:3", "a:30+60 b:30 c:30"),
+        ("singleton", "ab", "a:30 b:30", "a:30 b:30"),
         ("store", "abc", "a:10 b:3 c:3", "a:30 b:30 c:30"),
         ("foreign", "abc", "a:30 b:30 c:30", "a:30 b:30 c:30"),
     ],
