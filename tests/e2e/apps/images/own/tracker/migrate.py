@@ -6,5 +6,5 @@ import pathlib
 from stores import database, graph
 
 version = pathlib.Path("version.txt").read_text()
-database.notes.create_index(version)
+database.notes.create_index(version, commitQuorum="majority")
 graph.execute_query(f"CREATE INDEX {version} IF NOT EXISTS FOR (n:Note) ON (n.{version})")
