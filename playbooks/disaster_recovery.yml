@@ -8,7 +8,8 @@
 #
 # The backups of stores that still serve are loaded into temporary servers and checked before anything stops.
 # Applications start only once all their data are back. Until then, their visitors get the maintenance page.
-# With `restore_tier`, one host may be off if it is not in the groups of these tiers. A member that it had is kept from starting again.
+# With `restore_tier`, one host may be off if it is not in the groups of these tiers.
+# A member that it had is kept from starting again.
 # You can run it again: tiers that are already restored are left alone. A tier is not backed up until its data is restored, so that an empty backup never
 # becomes the newest. To abandon a recovery, remove `<backup_directory>/recovery.json`.
 #

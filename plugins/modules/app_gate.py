@@ -71,7 +71,8 @@ options:
       - Above V(0), V(after) passes once the member has been healthy for 10 seconds and has answered 20 requests without a server error.
       - A canary also needs this many requests of visitors, on pages that had 99 % of the old release's visits.
         Pages with fewer than 10 in an hour do not count.
-      - It needs none if no visitor has come since it began, and the old release had fewer than this many or 100 in the last hour.
+      - It needs none if no visitor has come since it began, and the old release had fewer than this many
+        or 100 in the last hour.
       - A member without a port needs only the 10 seconds.
     type: int
     default: 0

@@ -86,7 +86,8 @@ def all_tiers(platform: Platform) -> float:
         "neo4j_tx_log_size": f"{16 + step}m",
         "edge_haproxy_memory_mib": 256 + step,
     }
-    changed |= {f"{name}_memory_mib": size + step for name, size in (("api", 1024), ("worker", 1024), ("frontend", 128))}
+    for name, size in (("api", 1024), ("worker", 1024), ("frontend", 128)):
+        changed[f"{name}_memory_mib"] = size + step
     return platform.under_load("tiers", changed)
 
 

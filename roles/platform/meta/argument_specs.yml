@@ -457,8 +457,9 @@ argument_specs:
       platform_canary_requests:
         type: int
         description: >-
-          Requests of visitors after which an application's canary may end early. V(0) makes all gates and canaries take their full time, one member at a
-          time. The default is 20, or V(0) if the inventory sets C(platform_canary_seconds) or C(rollout_gate_healthy_time).
+          Requests of visitors after which an application's canary may end early. V(0) makes all gates and canaries
+          take their full time, one member at a time. The default is 20, or V(0) if the inventory sets
+          C(platform_canary_seconds) or C(rollout_gate_healthy_time).
       platform_canary_patience:
         type: int
         default: 300

@@ -31,13 +31,16 @@ argument_specs:
         type: str
         default: ""
       rollout_gate_interval:
-        description: Seconds between two polls of a healthy cluster. Unless you set it, a gate that may end early polls twice a second.
+        description: >-
+          Seconds between two polls of a healthy cluster. Unless you set it,
+          a gate that may end early polls twice a second.
         type: float
         default: 2.0
       rollout_gate_healthy_time:
         description: >-
-          Seconds for which a member that came back must be healthy without a break before the next one goes. Unless you set it, the collection's own
-          gates end as soon as they have enough evidence, see C(platform_canary_requests).
+          Seconds for which a member that came back must be healthy without a break before the next one goes.
+          Unless you set it, the collection's own gates end as soon as they have enough evidence, see
+          C(platform_canary_requests).
         type: float
         default: 30.0
       rollout_gate_deadline:

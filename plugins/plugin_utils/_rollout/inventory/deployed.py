@@ -86,7 +86,9 @@ class Deployed:
 
     def left_stores(self, members: t.Mapping[str, t.Sequence[str]]) -> dict[str, list[str]]:
         """An inventory that accepts TIER_LEFT wants them to run."""
-        names = {host: [name for name in own if name not in self.running.get(host, ())] for host, own in members.items()}
+        names = {}
+        for host, own in members.items():
+            names[host] = [name for name in own if name not in self.running.get(host, ())]
         is_accepted = "TIER_LEFT" in self.inputs.variables.get("platform_accept_risks", ())
         return {} if is_accepted else teardown.left_stores(unplaced(own_sources()), self.inputs.groups, names)
 

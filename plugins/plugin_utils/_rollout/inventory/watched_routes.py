@@ -53,7 +53,11 @@ def add_kind(plan: dict[str, t.Any], name: str) -> str:
 
 
 def extended(
-    given: Values, running: Running, wanted: Wanted, held: t.Collection[str], stranded: t.Collection[str] = ()
+    given: Values,
+    running: Running,
+    wanted: Wanted,
+    held: t.Collection[str],
+    stranded: t.Collection[str] = (),
 ) -> dict[str, t.Any]:
     """``given`` is the result of the filter probe_plan. It stays as it is for an application without a record.
 

@@ -22,9 +22,9 @@ def changing(tier: Tier, planned: PlannedTier) -> list[Member]:
     return [members[host] for host in (*planned["new"], *planned["roll"])]
 
 
-def step_of(planned: PlannedTier, host: str) -> int:
+def step_of(planned: PlannedTier, host: str) -> str:
     """Returns the number of a member's turn. The first member is alone."""
-    return 1 + math.ceil(planned["roll"].index(host) / planned.get("batch", 1))
+    return str(1 + math.ceil(planned["roll"].index(host) / planned.get("batch", 1)))
 
 
 def rows(tiers: t.Sequence[Tier], planned: Planned) -> list[str]:
@@ -33,7 +33,7 @@ def rows(tiers: t.Sequence[Tier], planned: Planned) -> list[str]:
     for tier in tiers:
         own = planned[tier.name]
         for member in changing(tier, own):
-            step = "start" if member.host in own["new"] else "together" if tier.together else str(step_of(own, member.host))
+            step = "start" if member.host in own["new"] else "together" if tier.together else step_of(own, member.host)
             role = ", ".join(filter(None, [*member.leads, member.holds, "canary" if member.host == own["canary"] else ""]))
             found.append((tier.name, step, member.host, role, member.why or member.state))
     return aligned([COLUMNS, *found]) if found else []

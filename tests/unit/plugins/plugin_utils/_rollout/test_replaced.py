@@ -32,7 +32,8 @@ def drive(generator):
 
 
 @pytest.mark.parametrize(
-    ("recovered", "off", "replaced"), [(["mongodb"], ["a"], {"mongodb": ["a"]}), (["mongodb"], [], {}), ([], ["a"], {})]
+    ("recovered", "off", "replaced"),
+    [(["mongodb"], ["a"], {"mongodb": ["a"]}), (["mongodb"], [], {}), ([], ["a"], {})],
 )
 def test_a_recovery_records_the_host_that_is_off(recovered, off, replaced):
     engine = engine_with({}, off)

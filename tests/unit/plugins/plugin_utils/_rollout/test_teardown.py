@@ -73,5 +73,6 @@ def test_a_host_that_cannot_go(host, present, told):
 )
 def test_a_deployment_removes_the_members_of_stores_that_have_left(groups, removed):
     stores = ["mongodb", "redis", "neo4j", "minio"]
-    found = teardown.left_stores(unplaced(own_sources()), dict.fromkeys(stores, groups), {"a": [*stores, "edge", "own"]})
+    members = {"a": [*stores, "edge", "own"]}
+    found = teardown.left_stores(unplaced(own_sources()), dict.fromkeys(stores, groups), members)
     assert found == ({"a": removed} if removed else {})
