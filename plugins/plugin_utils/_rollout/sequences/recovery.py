@@ -92,6 +92,11 @@ class Recovery(DataWork):
         answers = yield from self.run_on(self.hosts, listing, reads=True)
         return {host: re.findall(f"([^/]+)/{name}", said.output) for host, said in answers.items() if not said.failed}
 
+    def members(self) -> Calls[dict[str, list[str]]]:
+        """Returns by host the tiers that have a release there. One that is off has not lost those of the inventory."""
+        assumed = {host: [entry["name"] for entry in self.run.hosted(host)] for host in self.run.off}
+        return {**assumed, **(yield from self.having("current"))}
+
     def read_notes(self) -> Calls[Notes]:
         """Returns what an earlier attempt has restored. Ends the run if the backup host does not tell."""
         command = f"cat {self.file(self.backup_host)} 2>/dev/null || true"
@@ -116,7 +121,7 @@ class Recovery(DataWork):
             if rebuilds and (problems := self.emptied()["problems"]):
                 raise Refusal(" ".join(problems))
             yield from self.check_confirmation()
-            running = yield from self.having("current")
+            running = yield from self.members()
             if absent := [host for host in self.hosts if host not in running]:
                 raise Refusal(f"{', '.join(absent)} cannot be reached. A recovery needs all hosts.")
             if options.tiers and (problems := self.stores.plan(options.tiers, options.only)["problems"]):
@@ -188,7 +193,7 @@ class Recovery(DataWork):
 
         if not (yield from self.change(self.backup_hosts, stopping)):
             return
-        running, before = (yield from self.having("current")), (yield from self.read_notes())
+        running, before = (yield from self.members()), (yield from self.read_notes())
         # Without an answer, data that are back would count as lost.
         if absent := [host for host in self.hosts if host not in running]:
             self.engine.end(f"{', '.join(absent)} cannot be reached. A recovery needs all hosts.")

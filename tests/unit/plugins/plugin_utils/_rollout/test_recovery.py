@@ -15,7 +15,7 @@ FAILED = {"failed": True, "msg": "It has failed."}
 SERVES = {"ls -d": {"stdout": "/srv/mongodb/current"}}
 
 
-def play(sequence, answers=(), variables=(), facts=(), until="platform-backup*.timer", **options):
+def play(sequence, answers=(), variables=(), facts=(), until="platform-backup*.timer", off=(), **options):
     """Returns why it has ended, and its calls. A call gets the answer whose key is in its description.
 
     It is left before it takes the lock, or at the call that has the text ``until``: by default the first change.
@@ -23,7 +23,8 @@ def play(sequence, answers=(), variables=(), facts=(), until="platform-backup*.t
     platform, made = Platform(selected(catalog()), "new"), []
     platform.variables.update({"backup_home": "/backup", **dict(variables)})
     platform.note("d", facts)
-    engine = Playbook(platform, platform.tiers, platform.hosts, "a")
+    platform.run.off = list(off)
+    engine = Playbook(platform, platform.tiers, [host for host in platform.hosts if host not in off], "a")
     data = Stores(catalog(), Options(**{"confirm": "test", **options}), {}, [])
     due = advance(Branch(engine.play(sequence, data)), None, None)
     while due:
@@ -116,3 +117,10 @@ def test_only_the_applications_whose_data_are_back_are_released(code, notes, tol
     found, made = play("end of recovery", {"recovery.json": notes}, facts=facts, until="Inspect")
     assert told in found and bool(found) == bool(told)
     assert {name for name in ("web", "job", "chat") if f"held/{name}" in made} == freed
+
+
+def test_the_volumes_of_a_host_that_is_off_do_not_count_as_lost():
+    answers = {"ls -d": {"stdout": "/srv/web/current /srv/job/current /srv/redis/current"}}
+    _told, made = play("recovery", answers, until="TakeLock(lock_hosts={'a': '/srv'}, h", off=["b"], tier="mongodb")
+    (written,) = [line for line in made.splitlines() if "recovery.json.new" in line]
+    assert '"mongodb": null' in written and '"volumes": ' in written and '"volumes": null' not in written
