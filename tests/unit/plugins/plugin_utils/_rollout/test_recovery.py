@@ -31,7 +31,7 @@ def play(sequence, answers=(), variables=(), facts=(), until="platform-backup*.t
         branch, call = due.pop(0)
         if until in repr(call) or (call.module == "rollout_lock" and not call.dry):
             break
-        made.append(repr(call))
+        made.append(repr(call) + call.given)
         due += advance(branch, next((answers[text] for text in answers if text in made[-1]), {}), None)
     return " ".join(engine.run.record.findings), "\n".join(made)
 
@@ -121,6 +121,6 @@ def test_only_the_applications_whose_data_are_back_are_released(code, notes, tol
 
 def test_the_volumes_of_a_host_that_is_off_do_not_count_as_lost():
     answers = {"ls -d": {"stdout": "/srv/web/current /srv/job/current /srv/redis/current"}}
-    _told, made = play("recovery", answers, until="TakeLock(lock_hosts={'a': '/srv'}, h", off=["b"], tier="mongodb")
+    _told, made = play("recovery", answers, until="no such call", off=["b"], tier="mongodb")
     (written,) = [line for line in made.splitlines() if "recovery.json.new" in line]
     assert '"mongodb": null' in written and '"volumes": ' in written and '"volumes": null' not in written
