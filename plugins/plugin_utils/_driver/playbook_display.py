@@ -76,7 +76,8 @@ class DetailedDisplay(PlaybookDisplay):
         for call in calls:
             kind = "gate" if call.module.endswith("_gate") else call.arguments.get("state", call.module)
             work = WORK.get(kind, "waiting")
-            self.say(f"{' '.join(filter(None, [call.arguments.get('tier'), call.host]))}: still {work}")
+            place = " ".join(filter(None, [call.arguments.get("tier"), call.host]))
+            self.say(f"{place or 'the controller'}: still {work}")
 
 
 def display_of(site: Site) -> PlaybookDisplay:
