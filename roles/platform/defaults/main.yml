@@ -213,7 +213,7 @@ platform_canary_seconds: 60
 platform_canary_requests: "{{ 0 if __platform_sets_waits else 20 }}"
 # hostvars lacks the defaults of roles.
 __platform_sets_waits: "{{ 'platform_canary_seconds' in hostvars[inventory_hostname] or 'rollout_gate_healthy_time' in hostvars[inventory_hostname] }}"
-__platform_quick_interval: "{{ hostvars[inventory_hostname].rollout_gate_interval | default(0.5) }}"
+__platform_quick_interval: "{{ hostvars[inventory_hostname].rollout_gate_interval | default(0.5) | float }}"
 platform_canary_patience: 300
 platform_canary_metrics: {}
 # For reactions of the module files, followed by units: a command that enables and starts them, and its check.

@@ -37,6 +37,7 @@ def test_only_its_own_interrupted_run_goes_on(tmp_path, monkeypatch, record, sam
     monkeypatch.setattr(recover, "Children", lambda _inventory: contextlib.nullcontext(children))
     project = SimpleNamespace(command=lambda words: f"corrente {words}")
     inventory = SimpleNamespace(project=project, groups={"backup": ["a"]}, value=lambda *_name, **_host: str(tmp_path))
+    children.inventory = inventory
     file = SimpleNamespace(inventory=inventory, names=["a"], login_of=lambda _name: SimpleNamespace(host="192.0.2.1"))
     said = ""
     try:

@@ -75,7 +75,7 @@ def context_of(tier, **changes):
     variables.update(hostvars[groups[tier][0]], hostvars=hostvars)
     context = Inputs(variables, Templar(LOADER, variables), LOADER)
     facts = {host: {f"{tier}_release": {"state": "new"}, "edge_passes": ["/"]} for host in hostvars}
-    plan = {"tiers": {tier: {"baseline": [], "compared": groups[tier][1:], "members": {}}}}
+    plan = {"tiers": {tier: {"new": [], "baseline": [], "compared": groups[tier][1:], "members": {}}}}
     context.run = Run(selected(context.catalog), facts, Record({"run": "run-0001", "plan": plan}))
     return context
 
