@@ -17,7 +17,7 @@ from ..._apps.load import clusters_of
 from ..._apps.records import VOLUMES, data_names_of
 from ..._backup import sharing
 from ..._base.playbook_options import names_in
-from ..._catalog.catalog import managed_hosts, unplaced
+from ..._catalog.catalog import managed_hosts, on_host, unplaced
 from ..._catalog.sources import own_sources
 from ..model import Plan, Values
 from ..planning.objections import HELD
@@ -76,7 +76,7 @@ class Deployed:
             others=[host for host in own if host not in managed and host not in inputs.left_out],
             clusters=[] if is_limited else self.cluster_names(),
             leftovers=leftovers(inputs.catalog, {host: fact_of(own[host]) for host in own}),
-            left_stores=self.left_stores(members),
+            left_stores=self.left_stores(),
             left_in_clusters=[name for host in own for name in own[host].get("__app_kubernetes_removed", ())],
             is_narrowed=self.is_narrowed(),
             former=self.former(),
@@ -84,13 +84,17 @@ class Deployed:
             clusters_after={} if is_limited else self.cluster_lists(has_ended=True),
         )
 
-    def left_stores(self, members: t.Mapping[str, t.Sequence[str]]) -> dict[str, list[str]]:
+    def left_stores(self) -> dict[str, list[str]]:
         """An inventory that accepts TIER_LEFT wants them to run."""
-        names = {}
-        for host, own in members.items():
-            names[host] = [name for name in own if name not in self.running.get(host, ())]
-        is_accepted = "TIER_LEFT" in self.inputs.variables.get("platform_accept_risks", ())
-        return {} if is_accepted else teardown.left_stores(unplaced(own_sources()), self.inputs.groups, names)
+        inputs, left = self.inputs, {}
+        for host in inputs.managed:
+            tiers = inputs.inspected(host).get("applications", {}).get("tiers", ())
+            wanted = on_host(inputs.catalog, host)
+            if names := [name for name in tiers if name not in wanted]:
+                left[host] = names
+        if not left or "TIER_LEFT" in inputs.variables.get("platform_accept_risks", ()):
+            return {}
+        return teardown.left_stores(unplaced(own_sources()), inputs.groups, left)
 
     def stranded(self) -> dict[str, list[str]]:
         """Returns by application the removed stores without which its running release fails."""

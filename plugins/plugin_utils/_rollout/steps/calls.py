@@ -201,7 +201,7 @@ def by_evidence(step: steps.Asking, run: Run, settings: Settings) -> Question:
     if entry["remote"] or not (entry["role"] == ROLE or steps.Gate.name in entry["calls"]):
         return {}
     # New members have only the final gate, whose polls have to span a crash.
-    if step.step == "gate restarted" or (step.phase == FINAL and not (planned and not planned["new"])):
+    if step.step == "gate restarted" or (step.phase == FINAL and (not planned or planned["new"])):
         return {}
     found = Question(interval=settings["__platform_quick_interval"])
     if step.reloads or not (step.step == "gate after" or step.lasting):
