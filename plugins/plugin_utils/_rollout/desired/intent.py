@@ -227,8 +227,8 @@ def place(desired: Desired, run: Run, hosts: t.Mapping[str, Host]) -> None:
         if not app.hosts and not app.left:
             del desired.apps[name]
     for tier, replaced in list(desired.replaced.items()):
-        # Nothing can be set aside on a host that has left the inventory.
-        replaced[:] = [host for host in replaced if host in run.facts]
+        # Nothing can be set aside once the host or the store has left the inventory.
+        replaced[:] = [host for host in replaced if host in run.facts and tier in run.catalog]
         if not replaced:
             del desired.replaced[tier]
     for tier, stale in list(desired.stale.items()):

@@ -9,6 +9,7 @@ from simulation import Platform
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, Host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import intent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import objections
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import selected
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.replaced import Replaced
@@ -71,3 +72,9 @@ def test_status_advises_a_deployment_once_the_host_answers():
     desired = Desired(replaced={"mongodb": ["a"]})
     assert reconcile.reconcile(desired, {"b": Host()}) == []
     assert reconcile.advice(reconcile.reconcile(desired, {"a": Host()})) == [("deploy",)]
+
+
+def test_the_fence_ends_for_a_host_or_a_store_that_has_left_the_inventory():
+    run = engine_with({"mongodb": ["a", "gone"], "minio": ["a"]}).run
+    intent.place(run.desired, run, {})
+    assert run.desired.replaced == {"mongodb": ["a"]}
