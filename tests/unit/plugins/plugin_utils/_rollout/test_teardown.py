@@ -3,12 +3,15 @@
 
 from __future__ import annotations
 
+import types
+
 import pytest
 from applications import surveyed
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.stores import backups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.deployed import Deployed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import teardown
 
 GROUPS = {"edge": ["a"], "api": ["a"], "ops": ["c"], **dict.fromkeys(["mongodb", "redis", "neo4j", "minio"], ["b"])}
@@ -76,3 +79,11 @@ def test_a_deployment_removes_the_members_of_stores_that_have_left(groups, remov
     members = {"a": [*stores, "edge", "own"]}
     found = teardown.left_stores(unplaced(own_sources()), dict.fromkeys(stores, groups), members)
     assert found == ({"a": removed} if removed else {})
+
+
+@pytest.mark.parametrize(("risks", "left"), [([], {"a": ["neo4j"]}), (["TIER_LEFT"], {})])
+def test_the_stores_that_have_left_are_found_by_what_the_hosts_report(risks, left):
+    reported = {"a": {"applications": {"tiers": ["edge", "neo4j"]}}, "b": {"applications": {"tiers": ["neo4j"]}}}
+    inputs = types.SimpleNamespace(managed=["a", "b"], catalog=CATALOG, groups=GROUPS, inspected=reported.get)
+    inputs.variables = {"platform_accept_risks": risks}
+    assert Deployed(inputs).left_stores() == left
