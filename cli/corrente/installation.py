@@ -60,7 +60,6 @@ def prepare(root: pathlib.Path | None) -> None:
 @functools.cache
 def load_ansible() -> None:
     """Call it before the first import of the collection."""
-    from ansible.plugins.loader import init_plugin_loader
     from ansible.utils import collection_loader
 
     from corrente import precompiled
@@ -69,7 +68,10 @@ def load_ansible() -> None:
         store, file = precompiled.Store(collection()), cache_directory() / "precompiled"
         store.load(file)
         atexit.register(store.save, file)
+        precompiled.keep_dataclasses(store)
         precompiled.keep_routing(store)
+        from ansible.plugins.loader import init_plugin_loader
+
         init_plugin_loader()
         importlib.import_module(f"{PLUGINS}plugin_utils._base.compiled_once")
         precompiled.keep_role_metadata(store)

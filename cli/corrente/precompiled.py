@@ -2,12 +2,13 @@
 """Keeps the compiled templates and the parsed metadata of the installed code, as Python keeps its bytecode.
 
 Ansible compiles a template at each use. No value is ever kept, and a project's own templates stay in memory.
-The two hooks into Ansible are private there. Without them the command only takes longer.
+The hooks into Ansible and dataclasses are private there. Without them the command only takes longer.
 """
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import hashlib
 import marshal
 import os
@@ -85,6 +86,15 @@ def keep_routing(store: Store) -> None:
 
     if parse := vars(_collection_finder).get("_meta_yml_to_dict"):
         vars(_collection_finder)["_meta_yml_to_dict"] = lambda text, name: store.get(text, lambda: parse(text, name))
+
+
+def keep_dataclasses(store: Store) -> None:
+    """Python writes and compiles the methods of each dataclass at each start. Their source has only names."""
+
+    def run(source: str, *namespaces: t.Any) -> None:
+        exec(store.get(source, lambda: compile(source, "<string>", "exec", dont_inherit=True)), *namespaces)
+
+    vars(dataclasses)["exec"] = run
 
 
 def keep_role_metadata(store: Store) -> None:

@@ -8,13 +8,19 @@ import json
 import sys
 
 from ..backup_base.settings import Failure, Json, Settings
-from ..copies import beside, drill, place, previews, recipe, results
+from ..copies import drill_recipes
 
 
 def answer(settings: Settings, request: Json) -> Json:
+    if request["do"] == "drill":
+        drill_recipes.remember(settings, request["applications"])
+        return {}
+    # The clients of the stores take a third of a second to import.
+    from ..copies import beside, place, previews, recipe, results
+
     found: Json = {}
     # A copy that cannot be removed must not hold up a rollback or site.yml.
-    if request["do"] not in ("recall", "drill") and not request.get("dry"):
+    if request["do"] != "recall" and not request.get("dry"):
         place.sweep(settings)
     match request["do"]:
         case "test":
@@ -23,9 +29,6 @@ def answer(settings: Settings, request: Json) -> Json:
             return results.test(settings, results.Question(recipe.read(request["recipe"]), old, **rest))
         case "recall":
             return results.recall(settings, request["app"], request["current"], request.get("images", []))
-        case "drill":
-            drill.remember(settings, request["applications"])
-            return {}
         case "beside":
             beside.start(settings, recipe.read(request["recipe"]))
             return {"restored": True}
@@ -43,6 +46,8 @@ def main() -> None:
     parser.add_argument("command", choices=["sweep", "request"])
     command, settings = parser.parse_args().command, Settings.load()
     if command == "sweep":
+        from ..copies import place
+
         place.sweep(settings)
     else:
         print(json.dumps(answer(settings, json.load(sys.stdin))))

@@ -5,28 +5,15 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import json
-import time
 import typing as t
 
 from ..backup.jobs import said
 from ..backup.restore import Restored
-from ..backup_base.settings import Failure, Json, Settings, read, write
-from . import companions, gateway, place, recipe, stores, verdict
+from ..backup_base.settings import Failure, Json, Settings
+from . import companions, drill_recipes, gateway, place, recipe, stores, verdict
 from .release import Release
 from .release_test import check
 from .source import Source
-
-FILE = "drill-applications.json"
-
-
-def remember(settings: Settings, wanted: Json) -> None:
-    """An application without an entry keeps the one it has: it is unchanged, or its registry is down."""
-    before, entries = read(settings.directory / FILE) or {}, {}
-    for name, entry in wanted.items():
-        if entry or name in before:
-            entries[name] = {**entry, "written": time.time()} if entry else before[name]
-    write(settings.directory / FILE, json.dumps(entries))
 
 
 def fault_of(settings: Settings, own: recipe.Recipe, restored: t.Mapping[str, Restored], written: float) -> str:
@@ -56,7 +43,7 @@ def with_running_images(settings: Settings) -> Settings:
 def start_applications(settings: Settings, restored: t.Mapping[str, Restored]) -> Json:
     """By name, its `problem`, and whether that `fails` the drill."""
     found = {}
-    for name, entry in (read(settings.directory / FILE) or {}).items():
+    for name, entry in drill_recipes.remembered(settings).items():
         try:
             own = recipe.read(entry["recipe"])
             if not set(stores.backups_of(settings, own)) <= set(restored):

@@ -8,6 +8,7 @@ Private to this collection.
 
 from __future__ import annotations
 
+import functools
 import glob
 import hashlib
 import json
@@ -17,6 +18,7 @@ import subprocess
 import typing as t
 
 from .certificate_series import with_first
+from .parallel import together
 from .tree import TreeFile, json_bytes, read_file, write_file
 
 STATE = "/var/lib/novacorrente"
@@ -43,6 +45,13 @@ def succeeds(command: list[str]) -> bool:
         return False
 
 
+def request_if_intact(path: str) -> str:
+    manifest = json.loads(read_file(path) or b"{}")
+    if not manifest or any(path_state(each) != state for each, state in manifest["paths"].items()):
+        return ""
+    return str(manifest["request"]) if all(map(succeeds, manifest["holds"])) else ""
+
+
 class Manifests:
     """One file for each tree of files. A manifest is only a cache: without it the tree is compared file by file."""
 
@@ -65,9 +74,7 @@ class Manifests:
 
     def intact(self) -> dict[str, str]:
         """The request of each tree whose files are as written and whose checks succeed. Empty for the others."""
-        found = {}
-        for path in sorted(glob.glob(os.path.join(self.folder, "*.json"))):
-            manifest = json.loads(read_file(path) or b"{}")
-            whole = manifest and all(path_state(each) == state for each, state in manifest["paths"].items()) and all(map(succeeds, manifest["holds"]))
-            found[os.path.basename(path)[: -len(".json")]] = manifest["request"] if whole else ""
-        return found
+        paths = sorted(glob.glob(os.path.join(self.folder, "*.json")))
+        requests = {os.path.basename(path)[: -len(".json")]: functools.partial(request_if_intact, path) for path in paths}
+        # Most of the time goes to the commands of the checks.
+        return together(requests, limit=4)

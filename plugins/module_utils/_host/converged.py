@@ -23,6 +23,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import series_path, with_first
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import STATE, Manifests, digest_of, path_state
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
     TreeFile,
@@ -126,7 +127,7 @@ class Converged:
     def unchanged(self) -> dict[str, Part]:
         """The parts whose live state is the recorded one, each with the fingerprint of its ``inputs``."""
         recorded = json.loads(read_file(self.file) or b"{}")
-        parts = {name: self.part(name) for name in recorded}
+        parts = together({name: functools.partial(self.part, name) for name in recorded}, limit=4)
         return {name: {**part, **recorded[name]} for name, part in parts.items() if part and part["state"] == recorded[name]["state"]}
 
     def record(self, inputs: t.Mapping[str, str], keep: t.Collection[str] = ()) -> list[str]:

@@ -154,7 +154,11 @@ class Engine:
         there = [c for c in self.containers() if c.slot == slot]
         names = [c.name for c in there if c.service != PROXY]
         stopped = docker.run("stop", *names) if names else Answer(0, "", "")
-        return docker.run("rm", "--force", *(c.name for c in there)) if there and not stopped.code else stopped
+        if stopped.code:
+            return stopped
+        # The client would remove one after the other.
+        removed = together({c.name: functools.partial(docker.run, "rm", "--force", c.name) for c in there})
+        return next((answer for answer in removed.values() if answer.code), stopped)
 
     def remove_all(self) -> None:
         """Remove the containers and networks of both slots, also where their release is no longer on disk."""

@@ -58,6 +58,17 @@ def done(answer: Values) -> Work:
     return lambda: dict(answer)
 
 
+def awaiting(asked: t.Sequence[concurrent.futures.Future[Answer]]) -> Work:
+    """Makes the work of a call whose requests are on their way. Their answers do not matter."""
+
+    def wait() -> Answer:
+        for future in asked:
+            future.result()
+        return {}
+
+    return wait
+
+
 class Driver:
     """``invocation`` says who has started the run and how, for the audit trail."""
 
@@ -162,6 +173,13 @@ class Driver:
                 return functools.partial(revisions.admission(self.site.context()), arguments["deployed"])
             case "probe_program":
                 return self.for_probe(arguments["do"], bool(arguments.get("hosts_change")))
+            case "report":
+                self.show_warnings()
+                return awaiting([] if self.site.checks else records.publish(self.site, self.engine.report, self.notify))
+            case "converged":
+                return awaiting(records.record_converged(self.site))
+            case "recipes":
+                return recipes.renewal(self.site)
             case "alert_silence" if self.site.checks:
                 return dict
             case "alert_silence":
@@ -192,16 +210,7 @@ class Driver:
                 return transfer.push(site, self.display.show_status)
             case "escrow":
                 return Escrow(site, self.engine.everybody).update(arguments["records"])
-            case "report":
-                self.show_warnings()
-                if not site.checks:
-                    records.publish(site, self.engine.report, self.notify)
-            case "converged":
-                records.record_converged(site)
-                self.engine.warnings += recipes.renew(site)
-            case _:
-                raise ValueError(f"No driver answers the call {name}.")
-        return {}
+        raise ValueError(f"No driver answers the call {name}.")
 
     def show_findings(self, validation: Validation) -> Values:
         """Leaves errors to the caller, which has them in `site.validated`."""

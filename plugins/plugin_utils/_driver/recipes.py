@@ -4,21 +4,23 @@
 from __future__ import annotations
 
 import json
+import typing as t
 
 from ansible.template import Templar
 
 from .._base import hosts_off
 from .._copies import drills
 from .._copies.inventory import Original
+from .session import Answer
 from .site import Site
 
 
-def renew(site: Site) -> list[str]:
-    """Returns warnings, because the release has succeeded. The role backup does the same where it has run."""
+def renewal(site: Site) -> t.Callable[[], Answer]:
+    """Its work only warns, because the release has succeeded. The role backup does the same where it has run."""
     inventory = site.inventory
     hosts = hosts_off.present(inventory.groups.get("backup", ()))
     if not hosts or not site.run.plan["changes"] or not site.run.record.unchanged.services:
-        return []
+        return dict
 
     def original_of(name: str) -> Original:
         host = min(inventory.catalog[name]["hosts"])
@@ -27,8 +29,14 @@ def renew(site: Site) -> list[str]:
     unchanged, names = site.run.record.unchanged.tiers, list(site.context().deployed.applications.outlines)
     entries, warnings = drills.entries_of(names, original_of, inventory.catalog, unchanged)
     request = json.dumps({"do": "drill", "applications": entries})
-    for host in hosts:
-        answer = site.session(host).module("app_copy", {"do": "drill", "request": request})
-        if answer.get("failed"):
-            warnings.append(drills.not_renewed(f"{host} does not answer." if answer.get("lost") else answer["msg"]))
-    return list(warnings)
+    sessions = {host: site.session(host) for host in hosts}
+
+    def renew() -> Answer:
+        for host, session in sessions.items():
+            answer = session.module("app_copy", {"do": "drill", "request": request})
+            if answer.get("failed"):
+                cause = f"{host} does not answer." if answer.get("lost") else answer["msg"]
+                warnings.append(drills.not_renewed(cause))
+        return {"warnings": warnings}
+
+    return renew

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import json
 import os
 import pathlib
@@ -15,10 +16,14 @@ from .._base import hosts_off
 from .._rollout.model import Values
 from .._rollout.run import aftermath
 from .._state.local import report_files
+from .session import Answer
 from .site import Site
 
+# Requests to hosts that have been sent.
+Pending = list[concurrent.futures.Future[Answer]]
 
-def record_converged(site: Site) -> None:
+
+def record_converged(site: Site) -> Pending:
     """Stores the fingerprints on the hosts. Without them the next run only takes longer."""
     unchanged, arguments = site.run.record.unchanged, {}
     staged = [SURROUNDINGS, *(tier for tier in site.run.catalog if tier not in unchanged.tiers)]
@@ -26,7 +31,7 @@ def record_converged(site: Site) -> None:
     for host, inputs in unchanged.record.items():
         keep = [] if inspects_all else [part for part in inputs if part not in staged]
         arguments[host] = {"inputs": inputs, "keep": keep, "root": site.value("platform_root", host=host)}
-    site.on_hosts(arguments, lambda host, session: session.module("converged", arguments[host]))
+    return list(site.ask_hosts(arguments, lambda host, session: session.module("converged", arguments[host])).values())
 
 
 def changes_record(site: Site) -> bool:
@@ -40,16 +45,18 @@ def changes_record(site: Site) -> bool:
     return False
 
 
-def publish(site: Site, report: Values, notify: t.Callable[[str, str], None]) -> None:
+def publish(site: Site, report: Values, notify: t.Callable[[str, str], None]) -> Pending:
     """Keeps the probe's report on a host, notifies people, and adds the rollout to the overview page."""
     rollout, ending = site.run.record.rollout, site.run.ending(report)
     directory = site.of_run().variables["rollout_reports"]
     remove_old_runs(os.path.dirname(directory))
+    pending = []
     if files := report_files(directory, rollout["run"]):
         for host in hosts_off.present(site.value("platform_state_hosts", []))[:1]:
-            site.session(host).module("state_copy", {"root": site.value("platform_root", host=host), "reports": files})
+            arguments = {"root": site.value("platform_root", host=host), "reports": files}
+            pending.append(site.submit(site.session(host).module, "state_copy", arguments))
     if not ending["notifies"]:
-        return
+        return pending
     notify(ending["event"], ending["text"])
     if aftermath.has_entry_page(site.context().flag):
         page = pathlib.Path(report.get("directory", directory), "report.html")
@@ -58,4 +65,6 @@ def publish(site: Site, report: Values, notify: t.Callable[[str, str], None]) ->
         given = json.dumps({**record, "text": ending["text"], "report": page.read_text() if page.exists() else ""})
         reports = site.of_run("prometheus").variables["__prometheus_reports"]
         command = shlex.join(["/usr/local/bin/platform-watch", "rollouts", "--directory", reports])
-        site.on_hosts(site.inventory.groups.get("prometheus", ()), lambda _host, one: one.command(command, given))
+        hosts = site.inventory.groups.get("prometheus", ())
+        pending += site.ask_hosts(hosts, lambda _host, session: session.command(command, given)).values()
+    return pending

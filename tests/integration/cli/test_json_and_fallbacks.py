@@ -26,7 +26,7 @@ def run(driver, sequence):
     site = driver.site
     phases = [phase.__name__ for phase in phases_of(sequence, site, driver.engine)]
     found = {"rolls": "forward" in phases, "tiers": list(driver.engine.tiers), "dry": site.run.dry}
-    found.update(restarts=site.value("platform_restart"), records="record_converged" in phases)
+    found.update(restarts=site.value("platform_restart"), records="close_deployment" in phases)
     print(json.dumps(found))
 
 driving.Driver.run, ending.end = run, mock.Mock()

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """A template that was compiled before still follows its variables and settings, and no text of a project is saved."""
 
+import dataclasses
+
 import pytest
 from ansible._internal._templating._jinja_bits import AnsibleEnvironment
 from ansible.parsing.dataloader import DataLoader
@@ -64,3 +66,15 @@ def test_a_file_counts_only_without_a_fault(start, tmp_path, monkeypatch, fault)
     elif fault:
         monkeypatch.setattr(precompiled, "VERSIONS", fault)
     assert start().get("source", lambda: "made") == ("made" if fault else "kept")
+
+
+def test_a_dataclass_from_kept_code_has_its_own_defaults(tmp_path, monkeypatch):
+    monkeypatch.setattr(dataclasses, "exec", exec, raising=False)
+    for secret, compiles in (("hunter2", True), ("another", False)):
+        store = precompiled.Store(tmp_path)
+        store.load(tmp_path / "kept")
+        precompiled.keep_dataclasses(store)
+        login = dataclasses.make_dataclass("Login", [("password", str, secret)], frozen=True)
+        assert (login(), login().password, store.has_changed) == (login(secret), secret, compiles)
+        store.save(tmp_path / "kept")
+    assert b"hunter2" not in (tmp_path / "kept").read_bytes()

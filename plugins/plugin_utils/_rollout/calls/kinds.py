@@ -75,7 +75,11 @@ class Publish(TypedCall, module="report"):
 
 
 class RecordConverged(TypedCall, module="converged"):
-    """Stores the fingerprints on the hosts, and the recipes of the drill."""
+    """Stores the fingerprints on the hosts."""
+
+
+class RenewRecipes(TypedCall, module="recipes"):
+    """Tells the backup hosts how a drill starts the new releases."""
 
 
 class Silence(TypedCall, module="alert_silence"):

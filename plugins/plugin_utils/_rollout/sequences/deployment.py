@@ -39,7 +39,6 @@ def deployment(engine: Engine, recovered: t.Sequence[str] = ()) -> list[Phase]:
         set_up.forget_clusters,
         set_up.provide_services,
         *ending.phases(deploys=True),
-        ending.record_converged,
     ]
 
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 import dataclasses
 
 from ..calls import kinds
-from ..calls.requests import Calls, ask
+from ..calls.requests import Calls, Together, ask
 from ..engine import Engine, Phase
 from ..run.place import Tasks, Work
 
@@ -16,7 +16,8 @@ class Ending:
     engine: Engine
 
     def phases(self, deploys: bool = False) -> list[Phase]:
-        return [self.engine.finish, lambda: self.store_secrets(deploys), self.record_update, self.close]
+        close = self.close_deployment if deploys else self.close
+        return [self.engine.finish, lambda: self.store_secrets(deploys), self.record_update, close]
 
     def store_secrets(self, is_required: bool, with_records: bool = False) -> Calls[None]:
         """Updates the escrow, with the hosts' records if members have changed, and then the hosts' copies of the CA."""
@@ -35,12 +36,25 @@ class Ending:
         return [Tasks("updated", self.engine.everybody)] if "__update" in self.engine.settings else []
 
     def close(self) -> Calls[None]:
-        """Releases the lock, shows the report and notifies people. No phase follows if the run has failed."""
-        yield from self.engine.close()
-        self.engine.run.record.ending = self.engine.run.ending(self.engine.report)
+        """Releases the lock, shows the report and notifies people."""
+        yield from self.conclude()
         yield kinds.Publish()
 
-    def record_converged(self) -> Calls[None]:
-        """Notes the fingerprints on the hosts. Without them the next run only takes longer."""
-        if not self.engine.run.dry:
-            yield kinds.RecordConverged()
+    def close_deployment(self) -> Calls[None]:
+        """Also notes the recipes and the fingerprints of a success. Without the fingerprints the next run is slower."""
+        run = self.engine.run
+
+        def renew_recipes() -> Calls[None]:
+            if run.succeeded() and not run.dry:
+                yield kinds.RenewRecipes()
+
+        def close() -> Calls[None]:
+            yield from self.conclude()
+            converged = [] if run.dry or run.record.findings else [ask(kinds.RecordConverged())]
+            yield Together([ask(kinds.Publish()), *converged])
+
+        yield Together([close(), renew_recipes()])
+
+    def conclude(self) -> Calls[None]:
+        yield from self.engine.close()
+        self.engine.run.record.ending = self.engine.run.ending(self.engine.report)

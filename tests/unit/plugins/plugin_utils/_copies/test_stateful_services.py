@@ -10,7 +10,7 @@ from applications import BASE, catalog_with
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import databases, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import beside, drills
-from ansible_collections.novacorrente.platform.programs.copies import drill, place
+from ansible_collections.novacorrente.platform.programs.copies import drill_recipes, place
 
 ENTRIES = {
     "shop": {"port": 80, "uses": ["db"]},
@@ -83,10 +83,10 @@ def test_a_release_renews_its_own_recipe_and_those_of_its_callers(tmp_path):
         return types.SimpleNamespace(read=lambda: APPS[name], recipe=lambda: {"stores": ["new"]})
 
     settings = types.SimpleNamespace(directory=tmp_path)
-    drill.remember(settings, {name: {"recipe": "old"} for name in [*APPS, "removed"]})
+    drill_recipes.remember(settings, {name: {"recipe": "old"} for name in [*APPS, "removed"]})
     entries, warnings = drills.entries_of(APPS, original_of, catalog_with(ENTRIES)[0], APPS.keys() - {"db", "forge"})
-    drill.remember(settings, entries)
-    renewed = {name: entry["recipe"] != "old" for name, entry in drill.read(tmp_path / drill.FILE).items()}
+    drill_recipes.remember(settings, entries)
+    renewed = {name: entry["recipe"] != "old" for name, entry in drill_recipes.remembered(settings).items()}
     assert renewed == {"shop": True, "db": True, "blog": False, "queue": False, "forge": False}
     assert warnings == ["The drill may not be able to start forge: The registry is down."]
 

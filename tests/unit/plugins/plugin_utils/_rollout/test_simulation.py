@@ -23,7 +23,7 @@ KILLS = ("kill", "kill after", "hang")
 AROUND = {"rollout_lock taken", "rollout_lock renewed", "rollout_lock released", "command", "app_gate preflight"}
 AROUND |= {"probe_program start", "probe_program baseline", "probe_program stop", "desired_state"}
 AROUND |= {"load_authority", "save_authority", "escrow", "report"}
-DEPLOYS = {"inspect", "findings", "checkout", "push", "release staged", "app_command", "converged"}
+DEPLOYS = {"inspect", "findings", "checkout", "push", "release staged", "app_command", "converged", "recipes"}
 SWITCH = {"release active", "app_gate after", "haproxy_server drained", "haproxy_server ready"}
 PASSED = {"release retired", "app_gate final", "release proven"}
 
@@ -41,7 +41,7 @@ def kinds_of(made):
     ("wanted", "covered"),
     [
         ("new", {*DEPLOYS, "cleanup", *SWITCH, *PASSED}),
-        (ERRS, {*DEPLOYS - {"converged"}, *SWITCH, "diagnostics", "release reverted"}),
+        (ERRS, {*DEPLOYS - {"converged", "recipes"}, *SWITCH, "diagnostics", "release reverted"}),
         (ROLLBACK, {"release reported", "app_copy recall", *SWITCH, *PASSED}),
     ],
     ids=["a release", "a failed release", "a rollback"],
