@@ -5,6 +5,7 @@
 #   run      a Bash command
 #   lane     `one-host` has the shared host, and `beside` runs at the same time. `alone` follows, with both processors.
 #   minutes  its usual time on two cores, beside the other lane
+#   disk_gib the free disk that it needs, by default 20
 #   paths    `make test-changed` takes the part if one of these has changed, or a path of tests/ in its command
 
 journey:

@@ -13,7 +13,7 @@ import signal
 import subprocess
 import sys
 
-from suite import checkout, parts, results, running
+from suite import checkout, disk, parts, results, running
 
 ROOT = pathlib.Path(__file__).resolve().parents[1]
 
@@ -49,6 +49,10 @@ def main(root: pathlib.Path, arguments: list[str]) -> int:
         return 0
     last, sources = results.load(root), checkout.sources_of(root)
     due = [part for part in wanted if options.names or results.is_due(last.get(part.name), sources)]
+    needed = max((part.disk_gib for part in due), default=0)
+    if lacking := disk.shortages(root, needed):
+        print(f"These parts need {needed:.0f} GiB of free disk, and {', '.join(lacking)}. `make clean` frees the lab's.")
+        return 1
     print(f"{len(due)} of {len(wanted)} parts have to run. They take about {parts.minutes_of(due):.0f} minutes.")
     run = running.Run(root, [part.name for part in wanted], live=len(due) == 1, limit=options.minutes * 60)
     return 0 if run.passes(due) else 1

@@ -76,7 +76,7 @@ def cluster(home: pathlib.Path, members: int, **more: t.Any) -> t.Iterator[serve
 def rebuild(platform: servers.Platform) -> None:
     """All members lose their disks, and site.yml creates an empty cluster."""
     for member in platform.members:
-        servers.docker("rm", "--force", *platform.containers(member))
+        servers.docker("rm", "--force", "--volumes", *platform.containers(member))
         platform.wipe(member, "etcd", "server")
     platform.converge()
 

@@ -215,7 +215,7 @@ class Platform:
             shutil.rmtree(path)
 
     def lose_all(self) -> None:
-        docker("rm", "--force", *(name for member in MEMBERS for name in self.containers(member)))
+        docker("rm", "--force", "--volumes", *(name for member in MEMBERS for name in self.containers(member)))
         for member in MEMBERS:
             self.wipe(member, "etcd", "server")
 

@@ -11,7 +11,7 @@ from plays import REPOSITORY, write_files
 sys.path.append(str(REPOSITORY / "tools"))
 from test_all import main  # noqa: E402
 
-from suite import checkout, parts, results  # noqa: E402
+from suite import checkout, disk, parts, results  # noqa: E402
 
 RELEASED_TARGETS = """
     apps bench bench-kubernetes bench-monitoring clean converge demo demo-kubernetes e2e help host-image images lab
@@ -30,7 +30,8 @@ SKIPS = "import pytest\ndef test_it():\n    pytest.skip('no program')\n"
 
 
 @pytest.fixture
-def root(tmp_path):
+def root(tmp_path, monkeypatch):
+    monkeypatch.setattr(disk, "docker", lambda *_words: [])
     write_files(tmp_path, {".gitignore": "*\n!source\n!other\n", "source": "1", "tests/skips.yml": "{}"})
     author = ("-c", "user.name=Test", "-c", "user.email=test@example.org")
     for words in (["init"], ["add", "source"], [*author, "commit", "--message=First"]):
@@ -42,7 +43,7 @@ def run(root, *arguments, **more):
     """Whether it has passed, and the parts that have run. A part is its command, or its keys."""
     described = {}
     for name, keys in {"a": "true", "b": "test -e fixed", "c": "true", **more}.items():
-        keys = {"lane": "beside", "minutes": 1, **({"run": keys} if isinstance(keys, str) else keys)}
+        keys = {"lane": "beside", "minutes": 1, "disk_gib": 0, **({"run": keys} if isinstance(keys, str) else keys)}
         described[name] = {**keys, "run": f"echo {name} >> ran; {keys.get('run', 'true')}"}
     write_files(root, {"ran": "", "tests/parts.yml": described})
     return main(root, list(arguments)) == 0, (root / "ran").read_text().split()
@@ -51,6 +52,23 @@ def run(root, *arguments, **more):
 def rows(root):
     cells = [line.split("|") for line in (root / results.TABLE).read_text().splitlines()[2:]]
     return {row[1].strip(): (row[3].strip(), row[5].strip()) for row in cells}
+
+
+def test_nothing_runs_without_room(root, capsys):
+    assert run(root, b={"disk_gib": 10**9}) == (False, [])
+    assert "need 1000000000 GiB of free disk" in capsys.readouterr().out
+
+
+def test_only_the_runs_own_unused_volumes_are_removed(root, monkeypatch):
+    old, left, used, removed = "a" * 64, "b" * 64, "c" * 64, set()
+
+    def docker(*words):
+        removed.update(words[2:] if words[1] == "rm" else ())
+        new = [left, "named", *([] if "--filter=dangling=true" in words else [used])]
+        return [old, *(new if (root / "ran").read_text() else [])] if words[1] == "ls" else []
+
+    monkeypatch.setattr(disk, "docker", docker)
+    assert (run(root), removed) == ((False, ["a", "b", "c"]), {left})
 
 
 def test_a_second_run_repeats_only_what_has_not_passed_and_counts_the_retries(root):

@@ -26,6 +26,7 @@ class Part:
     minutes: float
     paths: t.Sequence[str] = ()
     rare: bool = False
+    disk_gib: float = 20
 
     def __post_init__(self) -> None:
         if self.lane not in LANES:

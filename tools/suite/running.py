@@ -15,7 +15,7 @@ import typing as t
 
 import yaml
 
-from suite import checkout, results
+from suite import checkout, disk, results
 from suite.parts import ALONE, SIDE_BY_SIDE, Part, unlisted
 
 LOGS = "tests/output/parts"
@@ -124,7 +124,8 @@ class Run:
     def passes(self, parts: t.Sequence[Part]) -> bool:
         try:
             for lanes in (SIDE_BY_SIDE, [ALONE]):
-                self.lanes({lane: [part for part in parts if part.lane == lane] for lane in lanes})
+                with disk.leaving_no_volumes():
+                    self.lanes({lane: [part for part in parts if part.lane == lane] for lane in lanes})
         except KeyboardInterrupt:
             return False
         finally:

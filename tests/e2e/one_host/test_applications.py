@@ -191,7 +191,7 @@ def container():
         support.wait_for("its port", lambda: socket.create_connection(("127.0.0.1", port), 1).close() is None, 30)
         yield port
     finally:
-        lab_hosts.docker("rm", "--force", made)
+        lab_hosts.docker("rm", "--force", "--volumes", made)
 
 
 COOKIES = "; ".join(f"c{number}={'x' * 3400}" for number in range(8))
