@@ -84,7 +84,7 @@ class Healer:
             port = self.settings["tiers"][label(container, TIER)]["handshake"]
             answers = verdicts.get((label(container, PROJECT), label(container, SERVICE)), True)
             address = self.settings["addresses"][self.host]
-            url = f"tls://{address}:{port}" if port else label(container, port_check.LABEL)
+            url = f"tls://{address}:{port}" if port else port_check.url_of(container)
             answers = answers and (not url or port_check.passes(url, port_check.timeout_of(container)))
             records[key] = healing.updated(self.records.get(key, Record()), health.seen_of(container, stopped, answers), self.policy, time.time())
         self.records, self.checked = records, time.monotonic()

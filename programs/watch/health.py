@@ -57,7 +57,7 @@ def seen_of(container: Json, stopped: t.Mapping[int, int], answers: bool = True)
     health = state.get("Health") or {"Status": "healthy", "FailingStreak": 0}
     running = state["Status"] == "running"
     frozen = state["Pid"] in stopped or (bool(container["HostConfig"].get("Init")) and state["Pid"] in stopped.values())
-    if label(container, port_check.LABEL) and (health["Status"] != "starting" or health["FailingStreak"]):
+    if port_check.url_of(container) and (health["Status"] != "starting" or health["FailingStreak"]):
         # The engine's last result may be minutes old, and must not get a container restarted that has recovered.
         return Seen(container["Id"], state["StartedAt"], running, answers and not frozen)
     if health["Status"] == "starting" and not frozen:

@@ -18,7 +18,20 @@ from . import web
 
 # A container whose own health check is rare has the URL in this label.
 LABEL = "novacorrente.check"
+# One that publishes no port has this label instead. Its URL has ADDRESS for the container's own.
+INNER_LABEL, ADDRESS = "novacorrente.inner-check", "container"
 LONGEST_ANSWER = 4096
+
+
+def url_of(container: t.Mapping[str, t.Any]) -> str:
+    """Takes the result of `docker inspect`. Empty if only the engine checks that container."""
+    labels = container["Config"].get("Labels") or {}
+    networks = (container.get("NetworkSettings") or {}).get("Networks") or {}
+    # The host has no way into an internal network, which has no gateway.
+    addresses = [network["IPAddress"] for network in networks.values() if network.get("Gateway")]
+    if INNER_LABEL in labels and addresses:
+        return str(labels[INNER_LABEL]).replace(ADDRESS, addresses[0], 1)
+    return str(labels.get(LABEL, ""))
 
 
 def timeout_of(container: t.Mapping[str, t.Any]) -> float:

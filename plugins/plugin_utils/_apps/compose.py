@@ -284,7 +284,7 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "cpu_shares": 8192,
         # The application has stopped by then.
         "stop_signal": "SIGTERM",
-        "healthcheck": health_check(member, PROXY_CHECK, may_be_rare=inbound),
+        "healthcheck": health_check(member, PROXY_CHECK, may_be_rare=True),
     }
 
 
@@ -332,11 +332,15 @@ def member_services(member: Member) -> dict[str, Service]:
         labels["novacorrente.health"] = literal(app["health"])
     found = {name: {**service, "restart": "unless-stopped", "labels": labels} for name, service in found.items()}
     if "proxy" in found and member.light_idle:
-        found["proxy"]["annotations"] = [SHARED_SHIM]
-    if app["kind"] == "web" and member.light_idle:
-        published = found["proxy"]["ports"][0].removesuffix(f":{PROXY_PORT}")
-        found["proxy"]["labels"] = {**labels, port_check.LABEL: f"tls://{published}"}
+        found["proxy"].update(annotations=[SHARED_SHIM], labels={**labels, **check_label(found["proxy"])})
     return found
+
+
+def check_label(proxy: Service) -> dict[str, str]:
+    """Tells the healer how to ask a proxy that the engine checks rarely."""
+    if "ports" in proxy:
+        return {port_check.LABEL: "tls://" + proxy["ports"][0].removesuffix(f":{PROXY_PORT}")}
+    return {port_check.INNER_LABEL: PROXY_CHECK[-1].replace("127.0.0.1", port_check.ADDRESS)}
 
 
 def once_services(member: Member, command: list[str] | None) -> dict[str, Service]:

@@ -82,20 +82,13 @@ def has_unwatched(run: Run, tier: str, rolled: t.Container[str]) -> bool:
     return is_cluster and any(staged.get("state") == NEW or is_unchecked(staged) for staged in others)
 
 
-def with_lasting_gate(taken: t.Sequence[Step]) -> list[Step]:
+def with_gate_times(taken: t.Sequence[Step], lasting: bool, brief: bool) -> list[Step]:
+    """Makes the gate before the switch ``lasting``, and the one after it ``brief``."""
     found: list[Step] = []
     for step in taken:
-        if isinstance(step, steps.Gate) and step.phase == BEFORE and not step.reloads:
+        if lasting and isinstance(step, steps.Gate) and step.phase == BEFORE and not step.reloads:
             found.append(dataclasses.replace(step, lasting=True))
-        else:
-            found.append(step)
-    return found
-
-
-def with_brief_gate(taken: t.Sequence[Step]) -> list[Step]:
-    found: list[Step] = []
-    for step in taken:
-        if isinstance(step, steps.Gate) and step.step == "gate after":
+        elif brief and isinstance(step, steps.Gate) and step.step == "gate after":
             found.append(dataclasses.replace(step, brief=True))
         else:
             found.append(step)
@@ -111,10 +104,9 @@ def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool)
     for host, told in staged.items():
         canary = canary_of(planned, host)
         taken = release.member_steps(entry, told, way, together or is_down(planned), canary)
-        if not groups and way == FORWARD and has_unwatched(run, tier, staged):
-            taken = with_lasting_gate(taken)
-        if not together and (is_watched or (way == FORWARD and canary == release.PEERS)):
-            taken = with_brief_gate(taken)
+        lasting = not groups and way == FORWARD and has_unwatched(run, tier, staged)
+        brief = not together and (is_watched or (way == FORWARD and canary == release.PEERS))
+        taken = with_gate_times(taken, lasting, brief)
         has_room = is_watched and groups and len(groups[-1][1]) < planned.get("batch", 1)
         if (together or has_room) and groups and groups[-1][0] == taken:
             groups[-1][1][host] = told

@@ -210,3 +210,17 @@ def test_stopped_processes_are_found_whatever_their_names(tmp_path):
         (tmp_path / str(pid)).mkdir()
         (tmp_path / str(pid) / "stat").write_bytes(text)
     assert health.stopped_processes(str(tmp_path)) == {8: 7}
+
+
+@pytest.mark.parametrize(
+    ("labels", "gateway", "url"),
+    [
+        ({}, "10.0.1.1", ""),
+        ({"novacorrente.check": "tls://192.0.2.1:8443"}, "10.0.1.1", "tls://192.0.2.1:8443"),
+        ({"novacorrente.inner-check": "http://container:8405/live"}, "10.0.1.1", "http://10.0.1.2:8405/live"),
+        ({"novacorrente.inner-check": "http://container:8405/live"}, "", ""),
+    ],
+)
+def test_a_container_without_a_published_port_is_asked_where_the_host_reaches_it(labels, gateway, url):
+    networks = {"internal": {"IPAddress": "10.0.0.2", "Gateway": ""}, "own": {"IPAddress": "10.0.1.2", "Gateway": gateway}}
+    assert health.port_check.url_of({"Config": {"Labels": labels}, "NetworkSettings": {"Networks": networks}}) == url

@@ -167,3 +167,13 @@ def test_an_account_of_redis_selects_its_database_only(options, separate, number
     assert services.fill(offer["values"]["url"], found).endswith(f"/{number}")
     assert f"-select +select|{number}" in services.account_of(offer, found)["rules"]
     assert services.way_through(offer, found)["greeting"][1:] == [f"SELECT {number}"] * bool(number)
+
+
+@pytest.mark.parametrize("light", [False, True])
+def test_the_healer_asks_a_workers_proxy_where_the_engine_checks_it_rarely(light):
+    app = spec.parse("my-app", {**BASE, "uses": ["redis"]})[0]
+    uses = {"redis": fields("redis", app["uses"]["redis"])}
+    member = compose.Member(app, IMAGE, "a1", "192.0.2.9", DOMAIN, PROVIDERS, uses, "haproxy", light_idle=light)
+    proxy = yaml.safe_load(compose.files_of(member)["release/compose.yml"])["services"]["proxy"]
+    found = proxy["healthcheck"]["interval"], proxy["labels"].get("novacorrente.inner-check")
+    assert found == (("240s", "http://container:8405/live") if light else ("30s", None))
