@@ -272,9 +272,10 @@ owner-rare:
   run: >-
     LAB_STORES=yes pytest -m rare tests/e2e/three_hosts/test_logs_and_traces.py
     tests/e2e/three_hosts/test_training.py tests/e2e/three_hosts/test_losses.py
-    tests/e2e/three_hosts/test_changes.py tests/e2e/three_hosts/test_disaster_recovery.py
+    tests/e2e/three_hosts/test_changes.py tests/e2e/three_hosts/test_bad_releases.py
+    tests/e2e/three_hosts/test_disaster_recovery.py
   lane: alone
-  minutes: 33
+  minutes: 40
   rare: true
 own-application:
   run: pytest tests/e2e/three_hosts/test_own_tracker.py tests/e2e/three_hosts/test_own_forecast.py
