@@ -194,7 +194,7 @@ bench: programs converge pipeline ## Measure a converge that has nothing to do, 
 	@$(env); python tests/benchmarks/bench_backup.py
 	@$(env); $(harness) python tests/benchmarks/bench_restore.py
 	@$(env); python tests/benchmarks/bench_pipeline.py
-	@$(env); $(harness) python tests/benchmarks/bench_owner.py $(if $(BESIDE),--beside $(BESIDE))
+	@$(env); $(harness) python tests/benchmarks/bench_owner.py --beside $(or $(BESIDE),6e1bd402)
 	@$(env); tools/images.py --json postgresql >/dev/null
 	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tests/benchmarks/bench_postgresql.py
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measures a project from `init` on one host, with this checkout and with a released commit in turns. Prints Markdown.
 
-    python tests/benchmarks/bench_release.py [--trials N] [--only ROW ...]
+    python tests/benchmarks/bench_release.py [--trials N] [--only ROW ...] [--beside COMMIT]
 
 With E2E_KEEP=1 both hosts stay for the next run.
 """
@@ -234,9 +234,10 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--trials", type=int, default=3)
     parser.add_argument("--only", nargs="*", choices=ROWS, default=list(ROWS))
+    parser.add_argument("--beside", metavar="COMMIT", default=RELEASED)
     given = parser.parse_args()
-    with site_of("bench1", 91) as current, site_of("bench2", 92, RELEASED) as old:
-        print(f"| median of {given.trials} | now | {RELEASED} | ratio | floor (ratio to it) |\n|---|--:|--:|--:|--:|")
+    with site_of("bench1", 91) as current, site_of("bench2", 92, given.beside) as old:
+        print(f"| median of {given.trials} | now | {given.beside} | ratio | floor (ratio to it) |\n|---|--:|--:|--:|--:|")
         now, then = current.set_up(), old.set_up()
         if now and then:
             show("first set-up (one run), s", now, then)
