@@ -58,6 +58,7 @@ nav:
       - runbooks/rollout-failed.md
       - runbooks/interrupted-run.md
       - runbooks/data-lost.md
+      - runbooks/restore-failed.md
       - runbooks/site-lost.md
       - Other incidents:
           - runbooks/recover-single-items.md

@@ -195,6 +195,7 @@ servers-rare:
   run: tools/check-servers -n 2 -m "rare and servers" --ignore-glob='*/test_stores_together.py' tests/integration
   lane: one-host
   minutes: 22
+  disk_gib: 40
   rare: true
 six-stores-rare:
   run: tools/check-servers -m rare tests/integration/roles/backup/test_stores_together.py
@@ -218,6 +219,12 @@ disk:
   lane: one-host
   minutes: 7
   rare: true
+repairs:
+  run: pytest tests/e2e/one_host/test_repairs.py
+  lane: one-host
+  minutes: 8
+  rare: true
+  paths: [docs/runbooks]
 singleton:
   run: pytest tests/e2e/one_host/test_singleton.py
   lane: one-host
@@ -266,7 +273,7 @@ imported-rare:
 growth-rare:
   run: pytest tests/e2e/one_host/test_growth.py tests/e2e/one_host/test_growth_with_an_address.py
   lane: alone
-  minutes: 50
+  minutes: 32
   rare: true
 owner-rare:
   run: >-

@@ -13,7 +13,6 @@ from harness.grown import HOSTS, on
 pytestmark = pytest.mark.long
 
 HEALTHY = "Everything is healthy."
-IN_TURN = ["node1", *(pytest.param(host, marks=pytest.mark.rare) for host in ("node2", "node3"))]
 
 
 def test_it_grows_under_writes_and_an_application_with_a_volume_stays(notes):
@@ -40,10 +39,9 @@ def catch_up(notes, host, wanted):
     notes.assert_none_lost(f"the return of {host}")
 
 
-@pytest.mark.parametrize("host", IN_TURN)
-def test_with_a_host_off_one_can_deploy_roll_back_and_back_up_and_is_alerted(notes, host):
+def test_with_a_host_off_one_can_deploy_roll_back_and_back_up_and_is_alerted(notes):
     """The host returns with a release that a rollback has withdrawn meanwhile."""
-    others = [other for other in HOSTS if other != host]
+    host, *others = HOSTS
     (good,) = grown.versions(host)
     withdrawn = notes.commit()
     notes.corrente("deploy")

@@ -6,34 +6,13 @@ import time
 
 import pytest
 
-from harness import pages, support
+from harness import support
+from harness.runbook import Runbook
 
 pytestmark = pytest.mark.long
 
 JOB = {"image": "{{ platform_images.haproxy }}", "hosts": "app", "entrypoint": ["sleep", "8"], "schedule": "0 0 1 1 *"}
-VALUES = {"platform_name": "platform-prod", "name": "report"}
 SERVER = "postgresql-server-1"
-
-
-class Runbook:
-    def __init__(self, notes, name, **values):
-        self.notes, self.page, self.values = notes, f"docs/runbooks/{name}.md", {**VALUES, **values}
-
-    def commands(self, section, having=""):
-        return pages.commands(pages.section(self.page, section), having, **self.values)
-
-    def follow(self, section, having=""):
-        """All have to succeed. Returns their output."""
-        return "".join(map(self.notes.type, self.commands(section, having)))
-
-    def diagnose(self):
-        """The first command under Check has to fail, and the others to succeed. Returns the output of the first."""
-        first, *others = self.commands("Check")
-        code, shown = self.notes.run(first)
-        assert code != 0, shown
-        for line in others:
-            self.notes.type(line)
-        return shown
 
 
 def state_of(notes, unit):
