@@ -182,10 +182,12 @@ test-rare: programs ## The rare parts: zones, Kubernetes, the virtual machine, t
 test-changed: programs ## The parts that your changes touch; SINCE=COMMIT for another base than main
 	@$(parts) --changed=$(or $(SINCE),main)
 
-bench: programs converge pipeline ## Measure a converge that has nothing to do, how soon gates return, ten rollouts under load, and backups
+bench: programs converge pipeline ## Measure what docs/measurements.md lists, beside the last release, and draw its charts
 	@$(call heading,Bench)
 	@$(env); python tests/benchmarks/bench_converge.py
 	@$(env); $(harness) python tests/benchmarks/bench_release.py
+	@$(env); tools/check-servers -q tests/integration/roles/edge/test_tls_servers.py
+	@$(env); EDGE_IMAGE=novacorrente-lab/edge-servers:latest python tests/benchmarks/bench_path.py
 	@$(env); $(harness) python tests/benchmarks/bench_cli.py
 	@$(env); python tests/benchmarks/bench_validation.py
 	@$(env); python tests/benchmarks/bench_readers.py
@@ -195,6 +197,7 @@ bench: programs converge pipeline ## Measure a converge that has nothing to do, 
 	@$(env); $(harness) python tests/benchmarks/bench_restore.py
 	@$(env); python tests/benchmarks/bench_pipeline.py
 	@$(env); $(harness) python tests/benchmarks/bench_owner.py --beside $(or $(BESIDE),6e1bd402)
+	@$(env); tools/docs_charts.py tests/output/bench-owner-now-release.html
 	@$(env); tools/images.py --json postgresql >/dev/null
 	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tests/benchmarks/bench_postgresql.py
 

@@ -95,11 +95,11 @@ releases:
       breaking_changes:
         - Hosts must run Debian 13. Ubuntu is not supported. A host in no tier is
           managed only if it is in the group ``platform``.
-        - If your version is older than ``b96ef1f``, ``tier_states`` is removed, ``rollout_restart``
+        - If your version is older than 0.1.0, ``tier_states`` is removed, ``rollout_restart``
           is now ``platform_restart``, and ``edge_max_body_mib`` is 1 instead of 8.
           Update the edge before you add a host to it. In a CSV file, ``#`` is text
           unless ``comment`` is set.
-        - If your version is older than ``b96ef1f``, a custom MinIO policy for the
+        - If your version is older than 0.1.0, a custom MinIO policy for the
           pipeline needs ``s3:DeleteObject`` on bronze, and ``api`` in a custom ``redis_acl``
           needs ``+wait``.
         - The first ``site.yml`` restarts the edge, Redis, PostgreSQL and the applications.

@@ -8,3 +8,6 @@ minor_changes:
   - rollout - a canary no longer takes the requests of Prometheus and of the uptime check for visitors.
   - platform - with ``platform_light_idle``, a proxy checks only the master of Redis while that works, and monitoring
     polls every 30 s also without ``platform_small_monitoring``.
+  - healing - with ``platform_light_idle``, the healer asks the proxy of a worker itself, and Docker does so rarely.
+bugfixes:
+  - probe - the label of a tier no longer runs off the edge of the report's timeline.

@@ -4,7 +4,7 @@
 
     tests/benchmarks/bench_backup.py [MIB]     a bucket of 2048 MiB by default, in objects of 16 MiB that cannot be compressed
 
-Needs the converged lab, whose own backups wait meanwhile. Prints Markdown (docs/measurements.md holds the figures of a run).
+Needs the converged lab, whose own backups wait meanwhile. Prints Markdown.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@
     tests/benchmarks/bench_converge.py [--trials N] [--checkout FOLDER]
 
 Needs the converged lab. With --checkout the playbooks and the inventory are those of another checkout, which must have converged it.
-Prints Markdown (docs/measurements.md holds the figures of a run).
+Prints Markdown.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 
 Run by `make bench`; `tests/benchmarks/bench_gates.py TRIALS OTHERS` takes other numbers of trials than 30 for the gates and 5 for the others.
 Systems are processes on loopback: an HTTPS server that gets ready at a moment of chance, and three members of MongoDB, of
-which one answers nobody until such a moment. Prints Markdown (docs/measurements.md holds the figures of a run).
+which one answers nobody until such a moment. Prints Markdown.
 """
 
 from __future__ import annotations

@@ -11,6 +11,7 @@ import argparse
 import os
 import pathlib
 import re
+import shutil
 import subprocess
 import sys
 import time
@@ -73,7 +74,11 @@ def idle(_platform: Platform) -> float:
 
 
 def release(platform: Platform) -> float:
-    return platform.under_load("release", {"api_version": time.strftime("bench-%H%M%S")}, "api")
+    """Keeps its report, from which tools/docs_charts.py draws the timeline."""
+    seconds = platform.under_load("release", {"api_version": time.strftime("bench-%H%M%S")}, "api")
+    report = max(demo.DEMO.inventory.glob("reports/*/report.html"))
+    shutil.copy(report, support.OUTPUT / f"bench-owner-{platform.name}-release.html")
+    return seconds
 
 
 def all_tiers(platform: Platform) -> float:

@@ -5,7 +5,7 @@
     tests/benchmarks/bench_pipeline.py [speed] [growth] [limit] [limit-narrow] [limit-json] [limit-xlsx]     default: the first four
 
 Needs no server. Times are processor seconds, so that other work on the machine changes the ratios little. The `limit` parts mount a
-scratch space of the worker's default size, and need root. Prints Markdown (docs/measurements.md holds the figures of a run).
+scratch space of the worker's default size, and need root. Prints Markdown.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@
     tests/benchmarks/bench_roll.py [ROLLS] [REQUESTS A SECOND]     10 rolls at 40 requests a second by default, beside a writer
 
 Needs the converged lab with the example as platform_apps.
-Prints Markdown (docs/measurements.md holds the figures of a run). Choose a rate that leaves the machine at least half idle before
+Prints Markdown. Choose a rate that leaves the machine at least half idle before
 each roll: otherwise requests wait for a processor whenever Ansible works. Ends with 1 where a rollout or a request failed; times are figures only.
 """
 

@@ -181,3 +181,9 @@ def test_pages_options_and_task_names_use_standard_words() -> None:
 def test_private_words_are_found_in_prose_only() -> None:
     assert len(private_words("The keeper takes it\nback. All is well.")) == 3
     assert private_words("Set rollout_keeper as well. `trial` is in tasks/settle.yml, and proven.json is well known.") == []
+
+
+def test_the_chart_shows_the_ratios_of_the_measurements() -> None:
+    charts = runpy.run_path(str(ROOT / "tools/docs_charts.py"))
+    ratios = charts["ratios_in"]((ROOT / "docs/measurements.md").read_text())
+    assert len(ratios) > 5 and charts["bars"](ratios) == (ROOT / "docs/images/ratios.svg").read_text()
