@@ -99,8 +99,8 @@ releases:
           is now ``platform_restart``, and ``edge_max_body_mib`` is 1 instead of 8.
           Update the edge before you add a host to it. In a CSV file, ``#`` is text
           unless ``comment`` is set.
-        - If your version is older than 0.1.0, a custom MinIO policy for the
-          pipeline needs ``s3:DeleteObject`` on bronze, and ``api`` in a custom ``redis_acl``
+        - If your version is older than 0.1.0, a custom MinIO policy for the pipeline
+          needs ``s3:DeleteObject`` on bronze, and ``api`` in a custom ``redis_acl``
           needs ``+wait``.
         - The first ``site.yml`` restarts the edge, Redis, PostgreSQL and the applications.
           From ``b96ef1f`` it also restarts Neo4j. Run it before any other playbook
@@ -1300,3 +1300,280 @@ releases:
           name: frontend
           namespace: null
     release_date: '2027-01-04'
+  0.6.0:
+    changes:
+      bugfixes:
+        - A deployment notices a change of a file whose ``src`` begins with ``~``.
+        - A host that catches up makes no recovery point, so a rollback with data
+          returns all members to one release.
+        - A host that was lost during a restore ends its maintenance page when it
+          returns.
+        - A job of AWX has the hosts of every group in the project's order. If MinIO
+          was first deployed from AWX in another order, the next run stops, and asks
+          for ``minio_members``.
+        - A job or worker that was moved off a host while that was off no longer runs
+          there after its return.
+        - A new vault of ``prod`` or ``staging`` is never encrypted with the lab's
+          password, which ``make clean`` deletes.
+        - A recovery point is one moment in all stores. They could be several seconds
+          apart.
+        - A restore of MongoDB ends while a member is down. Its index builds waited
+          for that member, with the site closed.
+        - A restore of MongoDB to a time after a rename no longer adds collections
+          such as ``tmpXXXXX.rename``.
+        - A restore of MongoDB's newest backup could end with ``OUT_OF_REACH`` right
+          after the first full dump.
+        - A restore prints one undo for all its stores, which returns to the exact
+          end of the data.
+        - A rollback stops a member that lacks the older release. It kept the withdrawn
+          one.
+        - A rollback with data empties the graph before it starts the appliers. It
+          could keep the site closed.
+        - A rollback with data returns to before the first attempt at a release, also
+          if a later attempt had other code.
+        - A run stops if the renewal of its lock is refused. After a sleep, it went
+          on beside the run that had taken over.
+        - An inventory file that is not valid YAML is reported with its cause, such
+          as a no-break space or a value that needs quotes.
+        - Deployments work with ansible-core 2.21, which a controller with Python
+          3.12 or newer gets. They failed with ``'Program' object has no attribute
+          'has_environment'``. That version also mixes up the facts of hosts after
+          a task with ``run_once``, which the collection now prevents.
+        - The Python package installs ``bcrypt`` on macOS, whose C library cannot
+          hash the passwords of the registry and of monitoring.
+        - The SSH tunnel and builds on a host log in as the user of ``-u``, and so
+          as that of AWX's credential.
+        - The demo prints a way to monitoring that the firewall admits, and logs in
+          at each address before it prints it.
+        - The example's frontend builds with ``node:24``. Its lock file lacked optional
+          packages, and npm 11 refused it.
+        - The images of the example, the tutorial, the recipes, ``images/neo4j`` and
+          ``images/nginx`` work when they are built from a clone made with umask 027
+          or 077. Their users could not read the copied files.
+        - The undo of a restore has the writes of the last second, and after an interruption
+          those of the first attempt.
+        - '``corrente --version`` works in a clone.'
+        - '``corrente rename`` also builds the applications that share a volume with
+          the renamed one. They could get the image of a release that had failed.'
+        - '``make setup-test`` no longer leaves Redis, Prometheus, Alertmanager and
+          HAProxy running as services of the machine.'
+        - '``make setup``, ``make demo``, ``make test`` and ``make clean`` work for
+          an ordinary user with sudo on a machine with systemd, without a new login.'
+        - corrente - ``db tunnel`` prints the address and the login of Neo4j as variables.
+          Its drivers refused the URL.
+        - corrente - ``plan`` names a syntax error in the inventory by its line and
+          cause, as the other verbs do.
+        - corrente - a count such as ``BUDGET_TOKENS`` is no longer taken for a secret.
+        - corrente - the verbs that edit an entry name the variable to change for
+          a preset, and ``import compose`` works on an inventory that has only presets.
+          They blamed an ``apps.yml`` that did not exist.
+        - corrente import compose - a database keeps the name that a variable such
+          as ``MONGODB_DB_NAME`` asks for.
+        - corrente import compose - an nginx upstream with the name of its service
+          no longer gives that service the port 80.
+        - corrente import compose - volumes of dependencies, and code that is mounted
+          into a finished image, no longer become volumes that hide later releases.
+        - corrente remove - ``--delete-data`` names a ``backup_directory`` that it
+          does not delete.
+        - corrente rollback - ends with status 0 if a release differs only because
+          another version of the platform has made it.
+        - corrente rollback - writes the image of a preset into the lock file, and
+          names the variables of other values. It no longer calls a release old that
+          it has kept.
+        - host - on a server with systemd-timesyncd, such as a stock Debian 13, the
+          packages are installed in the background. That installed nothing before,
+          because chrony replaces timesyncd.
+        - neo4j_rebuild.yml - no longer fails if other members need a rebuild too,
+          and names the command for each.
+        - probe - the label of a tier no longer runs off the edge of the report's
+          timeline.
+        - restore.yml - ``restore_only`` takes the present name of a renamed application
+          for its volumes.
+        - restore_drill.yml - says that a restore has ended the first drill, in place
+          of an error about ``latest.md``.
+        - site - a deployment removes the members of a store whose group is gone,
+          and stopped ones on hosts that have left the group. Their data stay. They
+          kept running behind a closed firewall, and made every run set up all hosts.
+        - site - after a first run that built its images on a host, the second run
+          checked every host again, task by task.
+        - site - with ``leave_data``, an old release that loses a removed store no
+          longer fails the run, and the recovery point leaves that store out.
+        - tls - behind a load balancer, the first deployment ordered its certificates
+          before the load balancer used the edge, so the order failed. It now waits,
+          and warns if the load balancer does not lead to the edge.
+        - validate - ``0.0.0.0`` and ``::`` in a route's ``allow`` are refused. Every
+          visitor got the status 403.
+        - validate - a variable's name with an invisible character, or without a space
+          after its colon, is refused. It was ignored.
+        - validate - a wrong value is reported once, by the variable that the inventory
+          sets, and not by the defaults and presets that follow from it.
+        - validate - an empty ``platform_vip`` or ``platform_domain`` is refused on
+          a platform with an edge.
+        - validate - the test of a new virtual address uses ``ansible_ssh_port``.
+      major_changes:
+        - One record says what each application should run. Deployments, rollbacks,
+          restores, the healer and ``status`` compare the hosts with it. A run that
+          leaves two releases, a stopped member or a hold fails, and prints the command
+          that helps.
+        - '``corrente restore --app NAME`` takes all stores of an application to one
+          moment, and ``corrente backups`` lists those moments. For that, the stores
+          are backed up together every 15 minutes. Applications with several stores
+          are paused meanwhile, for at most ``backup_max_pause``, and their requests
+          wait.'
+      minor_changes:
+        - A backup follows each restore. Until a repository has it, ``corrente backups``
+          and a recovery say so.
+        - A command that fails is reported with its step, its host, its exit status
+          and the end of its output.
+        - A deployment from another clone or from a job is refused if it would bring
+          back a release that was rolled back. ``--overwrite`` allows it.
+        - A deployment rebuilds the graph on a host that was off during a restore.
+        - A failed migration says that the data may have changed, and names the command
+          that returns them.
+        - A job of AWX has its report in the artifact ``platform_report``, and works
+          with a read-only project.
+        - A job of AWX is refused if its commit is older than the deployed one, unless
+          its survey sets ``deploy_overwrite``. A laptop is refused if it lacks the
+          commit of the last job.
+        - A plan words a changed list as ``adds [a] and drops [b]``, and a new or
+          removed key as ``set to a`` or ``removed``.
+        - A restore by stores warns if the stores of an application would disagree.
+        - A restore loads its data once, while the site serves, and shows its progress.
+          Visitors wait only for the exchange.
+        - A restore or rollback with data that is repeated after its data are in place
+          only starts the applications, and opens the site.
+        - A secret is replaced by ``<secret>`` in the output of builds and of certbot
+          too. Validation and the logs of copies also hide values of fewer than six
+          characters.
+        - A warning of validation is shown in full once in each checkout, and by its
+          code in later runs.
+        - AWX runs ``inventories/prod`` as it is shipped. ``awx.yml`` checks each
+          environment's inventory, and says how to fix what a job would lack. It stops
+          for secrets that AWX cannot import. A job trusts the host keys in the inventory's
+          ``.known_hosts``.
+        - AWX's job templates have labels. ``daily`` has those to deploy, plan, roll
+          back, restore, drill, run the pipeline, and for the status.
+        - The execution environment is built on Debian's Python image, from Debian's
+          packages and PyPI, with the versions of ``requirements.txt``. Rebuild it.
+          Steps that you have added with ``dnf`` need ``apt-get``.
+        - The image of ``images/neo4j`` has ``cypher-shell``, so ``corrente db shell``
+          works with it. It also states its version, so the plan checks upgrades as
+          it does for the official image. Its next build restarts Neo4j's members.
+        - '``corrente recover --together`` returns all stores to one moment.'
+        - '``inventories/prod`` offers three ways to the site: a provider''s load
+          balancer, a virtual address, or a DNS record for each edge host.'
+        - '``platform_presets: false`` turns the example off. In ``inventories/prod``,
+          deleting ``application.yml`` does that. The example''s ``registry_sources``
+          have moved to that file.'
+        - '``tools/install.sh`` prepares a clone for deployments. It needs only Python,
+          Git and SSH, puts ``corrente`` on the path, and creates ``~/.prod-vault-password``
+          with mode 0600. It never replaces a password. A file that you name in ``PLATFORM_VAULT_PASSWORD_FILE``
+          still counts.'
+        - converged - returns ``trees``.
+        - corrente - ``db dump`` and ``db import`` work for Neo4j Community, with
+          the files of ``neo4j-admin database dump``.
+        - corrente - ``deploy`` updates the escrow itself, and no longer starts ``escrow.yml``
+          afterwards.
+        - corrente - ``recover --store neo4j`` brings a store whose only host is off
+          up on another host, from its newest backup. The old member stays stopped
+          when its host returns. The alert ``GraphHostDown`` names the command.
+        - corrente - ``update`` has ``--json``, and every verb with ``--json`` prints
+          a document when it fails.
+        - corrente import compose - a customised database stays a stateful service,
+          and a scheduler gets ``singleton``.
+        - corrente import compose - it builds the images, compares them with the mounts
+          that it leaves out, and names the missing ``COPY`` lines. An image that
+          cannot be built yet is checked at its first build. ``--no-build`` skips
+          the build.
+        - corrente import compose - it writes a report that lists each key and variable
+          as carried over, replaced or dropped, and prints the notes that need a person
+          first.
+        - corrente import compose - only the team's own application gets a public
+          route. The notes name debugging switches and keys from Git that go public
+          with it.
+        - corrente status, status.yml - fail if a host that was off still grants access
+          that ``platform_people`` has lost. The deployment that skips the host warns
+          of it.
+        - corrente, site.yml - both run the same sequence, and hand only the set-up
+          of changed hosts to Ansible's roles. So ``site.yml`` is as quick with an
+          escrow or ``--limit`` as without, and a new path of a route sets up no host.
+        - healing - ``corrente status`` and the alert ``ReleaseWorse`` name a release
+          that restarts or errs in the ten minutes after its run, if the one before
+          did not.
+        - healing - with ``platform_light_idle``, the healer asks the proxy of a worker
+          itself, and Docker does so rarely.
+        - images - a build warns if a volume of the application hides new or changed
+          files of the image.
+        - neo4j - ``neo4j_apoc`` loads APOC Core. ``images/neo4j`` includes it, and
+          ``corrente import compose`` sets it for ``NEO4J_PLUGINS``.
+        - platform - with ``platform_light_idle``, a proxy checks only the master
+          of Redis while that works, and monitoring polls every 30 s also without
+          ``platform_small_monitoring``.
+        - 'platform_apps - ``singleton: true`` runs a worker or a job on one host
+          of its group, and never twice. A deployment moves it while its host is off,
+          and the alert ``SingletonDown`` says that this is needed. On Kubernetes
+          it means one replica and ``Recreate``.'
+        - probe - behind a load balancer, S3 is asked only if ``platform_s3_address``
+          is set. No listener for S3 is needed.
+        - progress callback - prints the same lines as a deployment, without a member's
+          position and the estimated time left.
+        - prometheus - the entry page draws the panels of an application's ``dashboard``.
+        - release, rollout_plan - return ``changes``, with a full and a short wording
+          of each. A plan also has ``notes``.
+        - rollout - a canary needs 20 requests of visitors in place of 100 (``platform_canary_requests``),
+          and does not wait for pages with fewer than 10 visits in an hour.
+        - rollout - a canary no longer takes the requests of Prometheus and of the
+          uptime check for visitors.
+        - rollout - only the first member that gets a release is watched for 10 s.
+          Later members pass as soon as their gate's own measure holds, and up to
+          half of an application's members change together. An inventory that sets
+          ``rollout_gate_healthy_time`` or ``platform_canary_seconds`` keeps its waits,
+          one member at a time.
+        - site - before several edge hosts first share a virtual address, each of
+          them tries it. ``VIP_IN_USE`` and ``VIP_NOT_DELIVERED`` stop the run before
+          any image is built, and can be accepted.
+        - site.yml - with ``--tags`` it validates, and no longer takes the lock.
+        - validate - ``APP_SINGLETON`` warns of a known scheduler, such as Celery's
+          beat, that is no singleton.
+        - validate - ``SERVICE_UNUSED`` names a store that no application uses. Such
+          a Neo4j needs no outbox.
+        - validate - a login as root is refused before an image is built, with a command
+          that creates a user with sudo (``ROOT_LOGIN``). The role ``host`` refused
+          it only after the builds.
+        - validate - a value in curly quotes, or with an invisible character at an
+          end, gets the warning ``VARIABLE_PASTED``.
+        - validate - an inventory with ``platform_make_missing`` passes before its
+          first deployment, with the warning ``FIRST_RUN_PENDING``.
+        - validate - each finding on the value of ``platform_vip`` names the three
+          ways to the site.
+        - validate - the presets' settings are checked as the example's programs check
+          them, before an image is built (``VARIABLE_VALUE``, ``PRESET_SETTING`` and
+          the warning ``PRESET_NO_MATCH``).
+      release_summary: One record says what should run, so a deployment, rollback
+        or restore ends in a known state after any history. All stores of an application
+        return to one moment, and rollouts on several hosts take less than half the
+        time. Stored data get format 6. Read ``docs/guides/upgrade.md`` before you
+        upgrade.
+    fragments:
+      - awx-prod.yml
+      - desired-state.yml
+      - evidence.yml
+      - example-images.yml
+      - importer-checks.yml
+      - named-mistakes.yml
+      - one-moment.yml
+      - one-sequence.yml
+      - own-application.yml
+      - owner-set-up.yml
+      - readable-changes.yml
+      - rented-servers.yml
+      - summary.yml
+      - true-messages.yml
+    modules:
+      - description: Try whether the network lets a host hold the virtual address.
+        name: address_test
+        namespace: ''
+      - description: Give a host the record of what should run, and observe the host.
+        name: desired_state
+        namespace: ''
+    release_date: '2027-01-05'
