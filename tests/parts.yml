@@ -222,7 +222,7 @@ disk:
 repairs:
   run: pytest tests/e2e/one_host/test_repairs.py
   lane: one-host
-  minutes: 8
+  minutes: 6
   rare: true
   paths: [docs/runbooks]
 singleton:
@@ -314,7 +314,7 @@ zones:
 kubernetes:
   run: pytest tests/e2e/kubernetes
   lane: alone
-  minutes: 30
+  minutes: 70
   rare: true
   paths: [roles/app_kubernetes, "plugins/*/_kubernetes"]
 autoscaling:

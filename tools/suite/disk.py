@@ -22,7 +22,7 @@ def docker(*words: str) -> list[str]:
 def shortages(root: pathlib.Path, needed_gib: float) -> list[str]:
     """Names the places of the run that lack room: the checkout, temporary files, and the engine's data."""
     found = {}
-    for folder in (root, tempfile.gettempdir(), *docker("info", "--format={{.DockerRootDir}}")):
+    for folder in (str(root), tempfile.gettempdir(), *docker("info", "--format={{.DockerRootDir}}")):
         # The engine may be on another machine.
         with contextlib.suppress(OSError):
             if (free := shutil.disk_usage(folder).free / GIB) < needed_gib:

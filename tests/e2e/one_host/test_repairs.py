@@ -71,7 +71,10 @@ def test_new_repositories_replace_those_whose_password_has_leaked(notes):
     page = Runbook(notes, "backup-password-leaked")
     stop, enter, move = page.commands("Action")[-3:]
     notes.run(f"{stop}; {enter} && {move}")
-    notes.corrente("secrets", "set", "backup_encryption_password", given=b"another-password-of-32-characters")
+    vault = "inventories/prod/group_vars/all/vault.yml"
+    editor = "sed -i -E 's/^(.*backup_encryption_password:) [^{]*$/\\1 another-password-of-32-characters/'"
+    notes.project.run("ansible-vault", "edit", vault, EDITOR=editor)
+    assert "another-password" in notes.project.run("ansible-vault", "view", vault).text
     page.follow("Action", "corrente deploy")
     page.follow("Verification")
     assert notes.site.on_host("ls /srv/platform/backup/repositories.old /srv/platform/backup/repositories/backup")
