@@ -74,7 +74,8 @@ class Manifests:
 
     def intact(self) -> dict[str, str]:
         """The request of each tree whose files are as written and whose checks succeed. Empty for the others."""
-        paths = sorted(glob.glob(os.path.join(self.folder, "*.json")))
-        requests = {os.path.basename(path)[: -len(".json")]: functools.partial(request_if_intact, path) for path in paths}
+        requests = {}
+        for path in sorted(glob.glob(os.path.join(self.folder, "*.json"))):
+            requests[os.path.basename(path)[: -len(".json")]] = functools.partial(request_if_intact, path)
         # Most of the time goes to the commands of the checks.
         return together(requests, limit=4)
