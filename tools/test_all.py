@@ -51,7 +51,7 @@ def main(root: pathlib.Path, arguments: list[str]) -> int:
     due = [part for part in wanted if options.names or results.is_due(last.get(part.name), sources)]
     needed = max((part.disk_gib for part in due), default=0)
     if lacking := disk.shortages(root, needed):
-        print(f"These parts need {needed:.0f} GiB of free disk, and {', '.join(lacking)}. `make clean` frees the lab's.")
+        print(f"These parts need {needed:.0f} GiB of free disk, and {', '.join(lacking)}. Try `make clean`.")
         return 1
     print(f"{len(due)} of {len(wanted)} parts have to run. They take about {parts.minutes_of(due):.0f} minutes.")
     run = running.Run(root, [part.name for part in wanted], live=len(due) == 1, limit=options.minutes * 60)

@@ -4,8 +4,8 @@
 
     tests/benchmarks/bench_applier.py [RECORDS]     20000 by default
 
-Servers are processes on loopback: Neo4j Community as the apps' tests start it, and one member of MongoDB. Prints Markdown.
-Processor seconds are those of Neo4j and the applier: on a machine with other work they tell
+Servers are processes on loopback: Neo4j Community as the apps' tests start it, and one member of MongoDB.
+Prints Markdown. Processor seconds are those of Neo4j and the applier: on a machine with other work they tell
 more than the clock.
 """
 

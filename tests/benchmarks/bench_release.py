@@ -237,7 +237,8 @@ def main() -> None:
     parser.add_argument("--beside", metavar="COMMIT", default=RELEASED)
     given = parser.parse_args()
     with site_of("bench1", 91) as current, site_of("bench2", 92, given.beside) as old:
-        print(f"| median of {given.trials} | now | {given.beside} | ratio | floor (ratio to it) |\n|---|--:|--:|--:|--:|")
+        print(f"| median of {given.trials} | now | {given.beside} | ratio | floor (ratio to it) |")
+        print("|---|--:|--:|--:|--:|")
         now, then = current.set_up(), old.set_up()
         if now and then:
             show("first set-up (one run), s", now, then)

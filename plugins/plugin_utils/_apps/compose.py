@@ -258,7 +258,8 @@ def networking(member: Member, aliases: t.Sequence[str] = ()) -> Service:
     return found
 
 
-def proxy_service(member: Member, inbound: bool) -> Service:
+def proxy_service(member: Member, inbound: bool, is_watched: bool) -> Service:
+    """The healer asks one that ``is_watched``, so the engine may check it rarely."""
     files = ["-f", "/etc/platform/proxy.cfg", *(["-f", "/etc/platform/inbound.cfg"] if inbound else [])]
     mounts = [*SHARED_MOUNTS, "./config/proxy:/etc/platform:ro"]
     mounts += ["./secrets/proxy:/.platform/env:ro"] if member.proxied or member.tokens else []
@@ -284,7 +285,7 @@ def proxy_service(member: Member, inbound: bool) -> Service:
         "cpu_shares": 8192,
         # The application has stopped by then.
         "stop_signal": "SIGTERM",
-        "healthcheck": health_check(member, PROXY_CHECK, may_be_rare=True),
+        "healthcheck": health_check(member, PROXY_CHECK, may_be_rare=is_watched),
     }
 
 
@@ -323,7 +324,7 @@ def member_services(member: Member) -> dict[str, Service]:
         waiting = {key: value for key, value in found["app"].items() if key != "depends_on"}
         found = {"app": {**waiting, "entrypoint": [*LAUNCHER, "--wait"]}}
     elif member.proxy_image:
-        found["proxy"] = proxy_service(member, app["kind"] == "web")
+        found["proxy"] = proxy_service(member, app["kind"] == "web", is_watched=True)
     if app["kind"] == "web":
         found["proxy"]["ports"] = [f"{member.address}:{'${SLOT_PORT}' if app['starts_first'] else app['slots']['a']}:{PROXY_PORT}"]
     labels = {LABEL_TIER: app["name"], LABEL_RELEASE: "${RELEASE_ID}", LABEL_APP: app["name"]}
@@ -346,7 +347,9 @@ def check_label(proxy: Service) -> dict[str, str]:
 def once_services(member: Member, command: list[str] | None) -> dict[str, Service]:
     """What runs a command to its end, in a Compose project of its own. It has no labels, so it is not taken for a part of the member."""
     found = {"app": app_service(member, command_of(member, command))}
-    return {**found, "proxy": proxy_service(member, inbound=False)} if member.proxy_image else found
+    if member.proxy_image:
+        found["proxy"] = proxy_service(member, inbound=False, is_watched=False)
+    return found
 
 
 class Dumper(yaml.SafeDumper):

@@ -44,9 +44,11 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
         assert notes.containers() == containers
 
         notes.reads = notes.writes = 1
+        worker = set(notes.site.on_host("docker ps -qf label=novacorrente.tier=worker").split())
         with notes.visited() as (reads, writes):
             shown = notes.said("deploy")
-        assert "Nothing to change" in shown and notes.containers() == containers, shown
+        # The upgrade notes announce a release of workers that have `uses`, and of nothing else here.
+        assert len(worker) == 2 and containers - notes.containers() == worker, shown
         reads.assert_none_failed("the upgrade, reads")
         writes.assert_none_failed("the upgrade, writes")
         notes.assert_none_lost("the upgrade")

@@ -222,5 +222,6 @@ def test_stopped_processes_are_found_whatever_their_names(tmp_path):
     ],
 )
 def test_a_container_without_a_published_port_is_asked_where_the_host_reaches_it(labels, gateway, url):
-    networks = {"internal": {"IPAddress": "10.0.0.2", "Gateway": ""}, "own": {"IPAddress": "10.0.1.2", "Gateway": gateway}}
+    networks = {"internal": {"IPAddress": "10.0.0.2", "Gateway": ""}}
+    networks["own"] = {"IPAddress": "10.0.1.2", "Gateway": gateway}
     assert health.port_check.url_of({"Config": {"Labels": labels}, "NetworkSettings": {"Networks": networks}}) == url
