@@ -49,6 +49,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
             shown = notes.said("deploy")
         # The upgrade notes announce a release of workers that have `uses`, and of nothing else here.
         assert len(worker) == 2 and containers - notes.containers() == worker, shown
+        assert len(notes.containers()) == len(containers)
         reads.assert_none_failed("the upgrade, reads")
         writes.assert_none_failed("the upgrade, writes")
         notes.assert_none_lost("the upgrade")
