@@ -73,7 +73,10 @@ def test_a_living_rollout_is_respected_until_its_lock_is_broken(home: pathlib.Pa
     (home / "go").touch()
     out, _unused = first.communicate(timeout=60)
     assert first.returncode
-    assert "This rollout has lost the lock of the platform" in out
+    # The heartbeat or the play's renewal finds it out, whichever comes first.
+    said = " ".join(out.split())
+    assert "has lost the lock of the platform" in said
+    assert "it was released by hand" in said
 
 
 def test_a_rollout_says_before_each_member_that_it_lives(home: pathlib.Path):
