@@ -103,9 +103,11 @@ servers-edge:
   minutes: 3
   paths: [roles/edge, "plugins/*/_edge", tests/standins]
 servers-monitoring:
-  run: tools/check-servers -n 2 tests/integration/roles/monitoring
+  run: >-
+    tools/check-servers -n 2 --ignore-glob='*/test_*page*.py' --ignore-glob='*/test_charts.py'
+    tests/integration/roles/monitoring
   lane: beside
-  minutes: 6
+  minutes: 4
   paths: ["roles/prometheus*", roles/healing, "roles/log*", roles/tracestore, programs/watch, tests/standins]
 servers-backup:
   run: tools/check-servers -n 2 --ignore-glob='*/test_stores_together.py' tests/integration/roles/backup
@@ -149,6 +151,14 @@ upgrade:
   minutes: 12
   paths: ["roles/*/templates", programs/backup_base, "plugins/*/_release", "plugins/*/_state"]
 
+browser:
+  # Chromium aborts its requests whenever a container's network interface appears, so nothing runs beside it.
+  run: >-
+    tools/check-servers -n 2 tests/integration/roles/monitoring/test_entry_page.py
+    tests/integration/roles/monitoring/test_pages.py tests/integration/roles/monitoring/test_charts.py
+  lane: alone
+  minutes: 2
+  paths: ["roles/prometheus*", "roles/log*", roles/tracestore, programs/watch, tests/standins]
 growth:
   run: pytest tests/e2e/one_host/test_growth.py -m "not rare"
   lane: alone
