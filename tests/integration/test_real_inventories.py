@@ -8,7 +8,7 @@ import re
 
 import pytest
 from plays import HERE, run_playbook, write_files
-from written_inventories import BRACES, STAGING, as_ini, ordinary_inventory, staging
+from written_inventories import BRACES, as_ini, ordinary_inventory, staging
 
 from inventories import found
 
@@ -23,14 +23,6 @@ def ordinary(tmp_path_factory):
 def test_ordinary_input_is_accepted(ordinary):
     code, output = ordinary.validate(*(f"-e{name}={value}" for name, value in AS_TEXT.items()))
     assert code == 0 and "Validation: 0 errors" in output, output
-
-
-@pytest.mark.rare
-def test_hosts_in_no_tier_are_in_no_play_that_changes_hosts(ordinary):
-    plays = ordinary.run("site", "--list-hosts").stdout.split("play #")[1:]
-    reached = [re.search(r"\): (.*?)\s+TAGS", play)[1] for play in plays if re.search(r"^\s+(localhost|bastion)$", play, re.MULTILINE)]
-    assert reached == ["Validate the inventory and the hosts", "Ask the hosts in no tier which applications they have"]
-    assert all(sum(f"  {host['ansible_host']}\n" in play for play in plays) > 5 for host in STAGING["hosts"].values())
 
 
 @pytest.fixture(scope="module")

@@ -73,13 +73,16 @@ def play(home, given, apps, plays, *options):
     return run_playbook(home, home / "play.json", *options)
 
 
-def imported(name):
-    return {"import_playbook": str(REPOSITORY / "playbooks/internal" / name)}
+def handed(*names):
+    """A play of the task files that the engine hands to Ansible."""
+    tasks = [{"import_tasks": str(REPOSITORY / "playbooks/internal/tasks" / name)} for name in names]
+    given = {"handed": {"clusters": ["prod"], "unrestricted": []}, "rollout_notes": []}
+    return [{"hosts": "ops", "gather_facts": False, "vars": given, "tasks": tasks}]
 
 
 def test_settings_that_hide_data_are_refused_once_the_data_are_recorded(tmp_path, given, member):
-    check = [imported("cluster_leftovers.yml")]
-    code, shown = play(tmp_path, given, {"my_shop": SHOP}, [*check, imported("remove_apps.yml")])
+    check = handed("ask_clusters.yml")
+    code, shown = play(tmp_path, given, {"my_shop": SHOP}, handed("ask_clusters.yml", "finish_clusters.yml"))
     assert code == 0 and [item["name"] for item in member().state["record"]["data"]] == ["my_shop"], shown
     code, shown = play(tmp_path, given, {"store": SHOP}, check)
     assert code != 0 and "set data_name: my_shop in the entry of store" in shown, shown

@@ -31,11 +31,12 @@ Play = t.Callable[..., str]
 # An action that records a turn's begin and switch, and the plan's members to compare with.
 SWITCHED = """
 from ansible.plugins.action import ActionBase
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import record, tasks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible
 class ActionModule(ActionBase):
     def run(self, tmp=None, task_vars=None):
         planned = {"compared": [host for host in task_vars["groups"]["api"] if host.startswith("old")], "baseline": []}
-        record.add("", rollout={"plan": {"tiers": {"api": planned}}})
+        record.add("", whole=record.Record(rollout={"plan": {"tiers": {"api": planned}}}).as_dict())
         by_ansible.set_results(task_vars["inventory_hostname"], [{}, {"slot": "b"}])
         return {}
 """
