@@ -20,8 +20,8 @@ pytestmark = [
     pytest.mark.servers,
     pytest.mark.skipif(not postgresql_servers.IMAGE or os.geteuid(), reason="needs POSTGRESQL_TEST_IMAGE and root"),
 ]
-# Between them they have each kind of step.
-KEPT = (2, 4)
+# It has backups, a recovery point, a restore and its undo.
+KEPT = (4,)
 RELEASE = "6e1bd402"
 
 
