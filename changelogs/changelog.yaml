@@ -1335,6 +1335,9 @@ releases:
           on beside the run that had taken over.
         - An inventory file that is not valid YAML is reported with its cause, such
           as a no-break space or a value that needs quotes.
+        - An upgrade from the example's roles starts the appliers before it releases
+          the API. The graph fell behind during the API's canary, and reads of it
+          failed.
         - Deployments work with ansible-core 2.21, which a controller with Python
           3.12 or newer gets. They failed with ``'Program' object has no attribute
           'has_environment'``. That version also mixes up the facts of hosts after
@@ -1555,6 +1558,7 @@ releases:
         time. Stored data get format 6. Read ``docs/guides/upgrade.md`` before you
         upgrade.
     fragments:
+      - appliers-first.yml
       - awx-prod.yml
       - desired-state.yml
       - evidence.yml

@@ -233,6 +233,23 @@ def starts_anew(run: Run, tier: str, own: t.Sequence[Turn]) -> bool:
     return is_new(run.plan["tiers"][tier]) and not any(map(needs_tasks, own))
 
 
+def in_order(run: Run) -> list[str]:
+    """Returns the tiers of the plan. A new part of an updated service comes before the tiers that need no order.
+
+    The old release of the service may have done that part's work, which nobody does until the part has started.
+    """
+    planned = run.plan["tiers"]
+
+    def is_awaited(tier: str) -> bool:
+        service = run.catalog[tier]["part_of"]
+        return service in planned and bool(planned[service]["roll"] and planned[tier]["new"])
+
+    found: list[str] = []
+    for group in parallel.independent(run.catalog[tier] for tier in planned):
+        found += sorted(group, key=lambda tier: not is_awaited(tier))
+    return found
+
+
 def forward(
     run: Run,
     configures: bool = True,
@@ -246,7 +263,7 @@ def forward(
     if run.stopped() and not (run.apart or run.dry):
         return []
     own, unchanged = {}, run.record.unchanged
-    for tier in run.plan["tiers"]:
+    for tier in in_order(run):
         own[tier] = [] if run.dry else change_turns(run, tier)
         # A job's timer is among the files that the inspection has seen, and is no part of a release.
         # The users of a database have to be compared.

@@ -88,3 +88,29 @@ def test_it_can_be_turned_off():
 def test_a_run_of_one_application_needs_its_hosts_and_the_edge(tier, hosts):
     groups = {"all": list("eawrox"), "edge": ["e"], "api": ["a"], "worker": ["w"], "redis": ["r"], "ops": ["o"]}
     assert "".join(concerned(surveyed(groups)[0], groups, tier)) == hosts
+
+
+@pytest.mark.parametrize("in_parallel", [True, False])
+@pytest.mark.parametrize(
+    ("store", "part", "expected"),
+    [
+        ("changed", {"part_of": "store"}, "store part api api worker worker"),
+        ("current", {"part_of": "store"}, "api api part worker worker"),
+        ("changed", {}, "store api api part worker worker"),
+        ("changed", {"part_of": "store", "uses": ["api"]}, "store api api part worker worker"),
+    ],
+)
+def test_a_new_part_of_an_updated_service_does_not_wait_for_other_applications(store, part, expected, in_parallel):
+    tiers = {"store": {"order": 10}, "api": APP, "part": {**APP, **part}, "worker": {**APP, "order": 51}}
+    sources = [Source(name, FOREIGN, "", keys, ("gate",), name) for name, keys in tiers.items()]
+    catalog = build(sources, {"store": ["1"], "part": ["1"], "api": ["2", "3"], "worker": ["2", "3"]})
+    changed = {"state": "changed", "release": "new", "current": "old", "starts_first": True}
+    facts = {host: {"api_release": changed, "worker_release": changed} for host in "23"}
+    facts["1"] = {
+        "store_release": {"state": store, "release": "new", "current": "old" if store == "changed" else "new"},
+        "part_release": {"state": "new", "release": "new"},
+    }
+    gates = {name: {"verdict": "pass", "margin": 1} for name in tiers}
+    planned = plan(catalog, members.collected(catalog, facts), gates, {}, {})
+    groups = turns.forward(Run(catalog, facts, Record({"plan": planned})), in_parallel=in_parallel)
+    assert " ".join(each.tier for group in groups for each in group if each.kind in ("start", "member")) == expected
