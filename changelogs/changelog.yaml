@@ -1335,9 +1335,8 @@ releases:
           on beside the run that had taken over.
         - An inventory file that is not valid YAML is reported with its cause, such
           as a no-break space or a value that needs quotes.
-        - An upgrade from the example's roles starts the appliers before it releases
-          the API. The graph fell behind during the API's canary, and reads of it
-          failed.
+        - An upgrade from 0.1.0 starts the new appliers before Neo4j's restart removes
+          the old ones. The graph fell behind in between, and reads of it failed.
         - Deployments work with ansible-core 2.21, which a controller with Python
           3.12 or newer gets. They failed with ``'Program' object has no attribute
           'has_environment'``. That version also mixes up the facts of hosts after

@@ -10,6 +10,7 @@ from ....module_utils._gate.contract import BEFORE, FINAL, PREFLIGHT
 from ....module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ..._apps.tier import ROLE
 from ..._catalog.probes import is_new
+from ..desired.adoption import images_of
 from ..model import BACK, CHORE, CLUSTER, DRY_RUN, FORWARD, MEMBER, MIGRATION, OLDER, RESTART, REVERT, START, Entry, PlannedTier, Staged, Target, Turn
 from ..planning.members import OUTSIDE, Reported, observer_of
 from ..run.place import needs_tasks
@@ -233,20 +234,24 @@ def starts_anew(run: Run, tier: str, own: t.Sequence[Turn]) -> bool:
     return is_new(run.plan["tiers"][tier]) and not any(map(needs_tasks, own))
 
 
-def in_order(run: Run) -> list[str]:
-    """Returns the tiers of the plan. A new part of an updated service comes before the tiers that need no order.
+def loses_an_image(staged: Staged) -> bool:
+    """Tells whether a member's new release has fewer images than the one that runs."""
+    return len(images_of(staged, staged["release"])) < len(images_of(staged, staged.get("current", "")))
 
-    The old release of the service may have done that part's work, which nobody does until the part has started.
+
+def in_order(run: Run) -> list[str]:
+    """Returns the tiers of the plan. A part that leaves the release of its service starts before that is updated.
+
+    Otherwise nobody would do the part's work between the two.
     """
     planned = run.plan["tiers"]
-
-    def is_awaited(tier: str) -> bool:
+    found = list(planned)
+    for tier in planned:
         service = run.catalog[tier]["part_of"]
-        return service in planned and bool(planned[service]["roll"] and planned[tier]["new"])
-
-    found: list[str] = []
-    for group in parallel.independent(run.catalog[tier] for tier in planned):
-        found += sorted(group, key=lambda tier: not is_awaited(tier))
+        rolled = planned[service]["roll"] if service in planned else []
+        if any(host in rolled and loses_an_image(run.staged(service, host)) for host in planned[tier]["new"]):
+            found.remove(tier)
+            found.insert(found.index(service), tier)
     return found
 
 

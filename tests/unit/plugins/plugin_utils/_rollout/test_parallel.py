@@ -92,24 +92,20 @@ def test_a_run_of_one_application_needs_its_hosts_and_the_edge(tier, hosts):
 
 @pytest.mark.parametrize("in_parallel", [True, False])
 @pytest.mark.parametrize(
-    ("store", "part", "expected"),
+    ("old_images", "part_of", "expected"),
     [
-        ("changed", {"part_of": "store"}, "store part api api worker worker"),
-        ("current", {"part_of": "store"}, "api api part worker worker"),
-        ("changed", {}, "store api api part worker worker"),
-        ("changed", {"part_of": "store", "uses": ["api"]}, "store api api part worker worker"),
+        (["store:1", "api:1"], "store", "part store api"),
+        (["store:0"], "store", "store api part"),
+        (["store:1", "api:1"], "", "store api part"),
     ],
 )
-def test_a_new_part_of_an_updated_service_does_not_wait_for_other_applications(store, part, expected, in_parallel):
-    tiers = {"store": {"order": 10}, "api": APP, "part": {**APP, **part}, "worker": {**APP, "order": 51}}
+def test_a_part_starts_before_its_service_drops_it(old_images, part_of, expected, in_parallel):
+    tiers = {"store": {"order": 10}, "api": APP, "part": {**APP, "part_of": part_of, "uses": ["store"]}}
     sources = [Source(name, FOREIGN, "", keys, ("gate",), name) for name, keys in tiers.items()]
-    catalog = build(sources, {"store": ["1"], "part": ["1"], "api": ["2", "3"], "worker": ["2", "3"]})
-    changed = {"state": "changed", "release": "new", "current": "old", "starts_first": True}
-    facts = {host: {"api_release": changed, "worker_release": changed} for host in "23"}
-    facts["1"] = {
-        "store_release": {"state": store, "release": "new", "current": "old" if store == "changed" else "new"},
-        "part_release": {"state": "new", "release": "new"},
-    }
+    catalog = build(sources, {name: ["1"] for name in tiers})
+    changed = {"state": "changed", "release": "new", "current": "old"}
+    store = {**changed, "release_images": {"old": old_images, "new": ["store:1"]}}
+    facts = {"1": {"store_release": store, "api_release": changed, "part_release": {"state": "new", "release": "new"}}}
     gates = {name: {"verdict": "pass", "margin": 1} for name in tiers}
     planned = plan(catalog, members.collected(catalog, facts), gates, {}, {})
     groups = turns.forward(Run(catalog, facts, Record({"plan": planned})), in_parallel=in_parallel)
