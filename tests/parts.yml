@@ -292,7 +292,7 @@ owner-rare:
     tests/e2e/three_hosts/test_changes.py tests/e2e/three_hosts/test_bad_releases.py
     tests/e2e/three_hosts/test_disaster_recovery.py
   lane: alone
-  minutes: 40
+  minutes: 47
   rare: true
 own-application:
   run: pytest tests/e2e/three_hosts/test_own_tracker.py tests/e2e/three_hosts/test_own_forecast.py
@@ -314,7 +314,7 @@ upgrade-owner:
 upgrade-b96ef1f:
   run: pytest tests/e2e/upgrade/test_upgrade.py
   lane: alone
-  minutes: 28
+  minutes: 22
   rare: true
 zones:
   run: pytest tests/e2e/nine_hosts

@@ -173,6 +173,7 @@ def test_a_rollback_is_refused_if_the_older_release_does_not_fit_the_data(rollou
     assert "the data has 99" in refused.text and rollouts.restarted_since(before) == []
 
 
+@pytest.mark.rare
 def test_the_command_rolls_every_service_by_itself_and_either_driver_finishes_the_other_s_run(rollout):
     progress = support.OUTPUT / "owner-interrupted.jsonl"
     progress.write_text("")
