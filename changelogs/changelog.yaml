@@ -1333,6 +1333,8 @@ releases:
           if a later attempt had other code.
         - A run stops if the renewal of its lock is refused. After a sleep, it went
           on beside the run that had taken over.
+        - After a boot, a scheduled backup waits for its store. It could start too
+          early, and ``corrente status`` then failed.
         - An inventory file that is not valid YAML is reported with its cause, such
           as a no-break space or a value that needs quotes.
         - An upgrade from 0.1.0 starts the new appliers before Neo4j's restart removes
@@ -1559,6 +1561,7 @@ releases:
     fragments:
       - appliers-first.yml
       - awx-prod.yml
+      - backup-after-boot.yml
       - desired-state.yml
       - evidence.yml
       - example-images.yml

@@ -41,6 +41,7 @@ import typing as t
 
 from ...plugins.module_utils._base.times import iso
 from ..backup import checks, escrow, listing, outcome, point_making, postgresql_upgrade, restore_commands, together
+from ..backup.after_boot import await_stores
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
 from ..backup.jobs import SYSTEMS, backed_up, enter, is_on_duty, renew, state_of, tell
@@ -161,6 +162,8 @@ def main(arguments: t.Sequence[str]) -> int:
             if not (on_duty if given.command == "run" else standby.acts(settings)):
                 return 0
             tiers = on_duty
+    if given.scheduled and given.command in ("run", "together"):
+        await_stores(settings, tiers)
     if given.command == "cancel" or (given.command in ("drill", "beside", "try-upgrade") and not given.scheduled):
         Waiting(settings).cancel()
     if given.command == "together":
