@@ -309,7 +309,7 @@ shipped:
 upgrade-owner:
   run: pytest tests/e2e/upgrade/test_owners_system.py
   lane: alone
-  minutes: 40
+  minutes: 28
   rare: true
 upgrade-b96ef1f:
   run: pytest tests/e2e/upgrade/test_upgrade.py
