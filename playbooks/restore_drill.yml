@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Tests the backups: restores all tiers into temporary servers on the backup host and checks the result. Live data is not changed.
 #   ansible-playbook playbooks/restore_drill.yml -i inventories/prod
-# The drill also starts your web applications on the restored data, and checks that damage would be detected. A timer runs a drill monthly.
+# The drill fails if one of your web applications does not work on the restored data. It also checks that damage would
+# be detected. A timer runs a drill monthly.
 #
 # The playbook copies the report to `restore-drill/` among the controller's reports, and records the verified backups in `platform_verified_backup`.
 # `contract.yml` and `mongodb_finalize.yml` require that record.

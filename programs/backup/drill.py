@@ -114,7 +114,7 @@ def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None, star
                 systems[tier] = {"wrong": [said(exc)], "lost": [], "seconds": 0}
         others = ask_api(settings, restored, build_graph(settings, restored, scratch), scratch)
         applications = start(settings, restored) if start else {}
-        others += [f"the application {name}: {found['problem']}" for name, found in applications.items() if found["fails"]]
+        others += [report_page.about(name, found) for name, found in applications.items() if found["fails"]]
         # Last, because a dry run may change or stop its server.
         for tier, one in restored.items():
             dry_run(settings, tier, one, scratch)

@@ -45,13 +45,21 @@ def rows(report: Json) -> list[list[str]]:
 HEAD = ["System", "Restored to", "RPO", "Size", "Time", "Compared"]
 
 
+def about(name: str, application: Json) -> str:
+    """Returns what a drill has found of an application, as a sentence without a full stop."""
+    problem = application["problem"].rstrip(".")
+    if not problem:
+        return f"{name} answers on the restored data"
+    if application.get("checked"):
+        return f"{name} does not work on the restored data: {problem}"
+    return f"{name} was not checked, because {problem}"
+
+
 def verdict(report: Json) -> str:
     found = f"Wrong: {'; '.join(report['wrong'])}." if report["wrong"] else "All is as it was written down."
     for name, application in report.get("applications", {}).items():
-        if not application["problem"]:
-            found += f" {name} answers on the restored data."
-        elif not application["fails"]:
-            found += f" {name} is not verified: {application['problem'].rstrip('.')}."
+        if not application["fails"]:
+            found += f" {about(name, application)}."
     found = inert(found, secrets=())
     if report.get("shared"):
         found += f" All restored stores have the ledger's entry of {iso(report['shared'])}."

@@ -25,7 +25,7 @@ def entry_of(original: Original) -> dict[str, t.Any]:
     recipe = original.recipe()
     if not (recipe["stores"] or recipe["volumes"] or recipe["companions"]):
         return {}
-    # One with routes may need secrets that a copy does not get.
+    # For the others, the backup host decides whether a problem is one of the data (programs/copies/drill_verdict.py).
     required = app["copies"]["drill"] or (app["stateful"] and not app["routes"])
     return {"recipe": recipe, "required": bool(required)}
 
