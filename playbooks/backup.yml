@@ -29,6 +29,8 @@
         argv: "{{ ['platform-backup', 'run'] + (backup_tier | default(tier | default(''), true) | split(',') | select | list) }}"
       register: backup_made
       changed_when: true
+      # A store that was not backed up is reported below, after those that were.
+      failed_when: backup_made.stdout | default('') | length == 0
       async: 86400
       poll: 5
 
@@ -39,6 +41,7 @@
         {{ backup_made.stdout | from_json | dict2items | selectattr('value.kept', 'defined') | map(attribute='key') }}
       changed_when: false
       failed_when: false
+      when: backup_made.rc == 0
 
     - name: Say which backups were made
       ansible.builtin.debug:
@@ -47,6 +50,12 @@
           Backed up {{ name }} to {{ made.kept }} {{ 'repository' if made.kept == 1 else 'repositories' }}.
           {%- for note in made.notes | default([]) %} Note: {{ note | regex_replace('[.]$', '') }}.{% endfor +%}
           {% endfor %}
+      when: (backup_made.stdout | from_json).values() | map(attribute='kept', default=0) | sum > 0
+
+    - name: Fail if a backup has a problem
+      ansible.builtin.fail:
+        msg: "{{ backup_made.stderr }}"
+      when: backup_made.rc != 0
 
     # The timers try again by themselves, a person counts on it.
     - name: Make sure that no backup was put off

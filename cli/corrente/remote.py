@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import base64
+import contextlib
 import dataclasses
 import json
 import os
@@ -21,6 +22,8 @@ from corrente.project import Project
 VIEW, RUN = "/usr/local/lib/platform/platform-view", "/usr/local/lib/platform/platform-run"
 # The verbs of RUN by which a command chooses its host.
 READING = ("release", "db_member")
+# What the programs of an earlier version answer to a newer verb.
+UNKNOWN_VERB = "The host does not know this command."
 SSH_FAILED = 255
 TIMEOUT = 120
 # After this time without an answer, the connection is checked.
@@ -30,6 +33,10 @@ CHECK_SECONDS = 8
 
 class Unreachable(Failure):
     """SSH has not reached the host, or the service is not there. Another host may answer."""
+
+
+class NotSetUp(Failure):
+    """The host or the cluster has not been deployed yet, or not since an upgrade."""
 
 
 def has_terminal() -> bool:
@@ -58,7 +65,19 @@ class Remote:
             if subprocess.call(self.ssh("-O", "check"), **options) == 0:
                 subprocess.call([*self.ssh("-T"), "true"], **options)
         except subprocess.TimeoutExpired:
-            raise self.failure("", SSH_FAILED, f"no answer within {CHECK_SECONDS} s") from None
+            raise self.unreachable(f"no answer within {CHECK_SECONDS} s") from None
+
+    def timed_out(self) -> Unreachable:
+        """Returns the failure for a call without an answer. It blames SSH only if a simple login fails too."""
+        options: dict[str, t.Any] = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.DEVNULL)
+        with contextlib.suppress(subprocess.TimeoutExpired):
+            if subprocess.call([*self.ssh("-T"), "true"], cwd=self.project.root, timeout=CHECK_SECONDS, **options) == 0:
+                cause = f"SSH reaches {self.host.name}, but the command there has not ended within {TIMEOUT} s."
+                return Unreachable(cause, f"{self.project.command('status')} shows what is wrong on the host.")
+        return self.unreachable(f"no answer within {TIMEOUT} s")
+
+    def unreachable(self, cause: str) -> Unreachable:
+        return Unreachable(f"SSH cannot reach {self.host.name}: {cause}", f"Run {self.project.command('doctor')}.")
 
     def call(self, words: list[str], given: bytes = b"") -> subprocess.CompletedProcess[bytes]:
         try:
@@ -66,7 +85,7 @@ class Remote:
                 words, input=given, capture_output=True, cwd=self.project.root, timeout=TIMEOUT, check=False
             )
         except subprocess.TimeoutExpired:
-            raise self.failure("", SSH_FAILED, f"no answer within {TIMEOUT} s") from None
+            raise self.timed_out() from None
 
     def read(self, words: list[str]) -> subprocess.CompletedProcess[bytes]:
         """A call that changes nothing, and so may be given up early."""
@@ -78,7 +97,7 @@ class Remote:
                     return subprocess.CompletedProcess(words, process.returncode, out, err)
                 except subprocess.TimeoutExpired:
                     self.check_shared_connection()
-        raise self.failure("", SSH_FAILED, f"no answer within {TIMEOUT} s")
+        raise self.timed_out()
 
     def ask(self, program: str, verb: str, given: bytes = b"", /, **request: t.Any) -> t.Any:
         """The verb's answer. ``given`` is its standard input, which is the way for secrets."""
@@ -106,14 +125,14 @@ class Remote:
     def failure(self, program: str, status: int, errors: str) -> Failure:
         name, errors = self.host.name, errors.strip()
         if status == SSH_FAILED:
-            return Unreachable(f"SSH cannot reach {name}: {errors}", f"Run {self.project.command('doctor')}.")
+            return self.unreachable(errors)
         if self.call([*self.ssh("-T"), "test", "-e", program]).returncode == 1:
-            return Failure(f"{name} is not set up for this command yet.", f"Run {self.project.command('deploy')}.")
+            return NotSetUp(f"{name} is not set up for this command yet.", f"Run {self.project.command('deploy')}.")
         if self.call([*self.ssh("-T"), "sudo", "-n", "-l", program]).returncode == 1:
             needed = "the role admin" if program == RUN else "an entry"
             advice = f"It needs {needed} in platform_people, or sudo without a password."
             return Failure(f"Your login on {name} is not allowed to do this.", advice)
-        return Failure(f"{name}: {errors}")
+        return (NotSetUp if errors.startswith(UNKNOWN_VERB) else Failure)(f"{name}: {errors}")
 
 
 def first_answer(

@@ -48,6 +48,7 @@ SILENT = (
     "v2_runner_retry",
     "v2_runner_on_async_poll",
     "v2_runner_on_async_ok",
+    "v2_runner_on_async_failed",
 )
 
 

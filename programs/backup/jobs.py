@@ -14,6 +14,7 @@ import threading
 import time
 import typing as t
 
+from ...plugins.module_utils._base import shared_backups
 from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, peers, standby
@@ -29,7 +30,7 @@ from ..neo4j import enterprise as neo4j_enterprise
 from ..postgresql import backup as postgresql
 from ..redis import backup as redis
 from ..volumes import backup as volumes
-from . import epochs, handover, shared_state
+from . import epochs, handover
 from .repository import Repository
 
 CLOCK = 60.0  # seconds by which this host's clock may differ from a system's
@@ -332,7 +333,7 @@ def state_of(settings: Settings, tier: str) -> Json:
         found.update(read(settings.set_of(tier).with_suffix(suffix)) or {})
     if settings.backup_hosts:
         file = settings.set_of(tier).with_suffix(".drill.json")
-        found.update(shared_state.last_drill([*peers.versions(settings, file), read(file) or {}]))
+        found.update(shared_backups.last_drill([*peers.versions(settings, file), read(file) or {}]))
     return found
 
 
@@ -341,7 +342,7 @@ def figures_of(settings: Settings, tier: str) -> Json:
     state, home = state_of(settings, tier), settings.set_of(tier)
     if not settings.backup_hosts:
         return state
-    newest = shared_state.newest_backup([state, *peers.versions(settings, home.with_suffix(".json"))], time.time())
+    newest = shared_backups.newest_backup([state, *peers.versions(settings, home.with_suffix(".json"))], time.time())
     shown = state if standby.acts(settings) else read(home.with_suffix(".kept.json")) or {}
     return {**shown, **newest}
 

@@ -3,13 +3,12 @@
 
 from __future__ import annotations
 
-import re
-
 from ...plugins.module_utils._base.moments import Store
 from ..backup_base.drivers import optional
 from ..backup_base.settings import Failure, Json, Settings, read
 from . import cuts, epochs, points
 from .jobs import state_of, system_of
+from .repository import without_login
 from .restore import Copies, everywhere
 
 
@@ -24,7 +23,7 @@ def further_copies(settings: Settings, tier: str, copies: Copies, replays: bool)
     for path in settings.repositories[1:]:
         place = path.rstrip("/")
         held = [(repository, snapshot) for repository, snapshot in copies if repository.where == f"{place}/{tier}"]
-        found.append({"repository": re.sub(r"://[^/]*@", "://", place), "spans": spans_of(held, replays)})
+        found.append({"repository": without_login(place), "spans": spans_of(held, replays)})
         if restored := epochs.restore_after([one for _repository, one in held], epochs.beginning(settings, tier)):
             found[-1]["restored"] = restored
     return found

@@ -16,6 +16,7 @@ from ..backup_base import peers
 from ..backup_base.order import Snapshot
 from ..backup_base.settings import Failure, Json, Settings
 from ..backup_base.space import demand_repository_space
+from . import outages
 
 AHEAD = "ahead"  # host of a snapshot that is no backup: it brings data of which one will be made
 PATIENCE = 60.0  # seconds that a server may be gone in the middle of a command; restic alone would go on for 15 minutes
@@ -43,6 +44,9 @@ WORDS = {
 KEYS = {"s3": "backup_s3_access_key and backup_s3_secret_key", "rest": "backup_server_password"}
 # What restic says about one request, such as Load(<data/5f2e>, 0, 0): it tries again, it has succeeded after all, or it gives up.
 REQUEST = re.compile(r"(?P<request>\w+\(.*?\)) (?:(?P<retrying>returned error, retrying)|(?P<recovered>operation successful after)|failed:)")
+QUESTION = "Is there a repository at"
+NOISE = re.compile(r"^Fatal: | returned error, retrying after \S+(?=:)")
+ENDED = re.compile(r"signal \w+ received|context canceled")
 
 
 def retried(said: str) -> set[str]:
@@ -58,12 +62,39 @@ def unrecovered(said: str) -> str:
     return "\n".join(line for line, found in lines if not (found and last[found["request"]]["recovered"]))
 
 
+def without_login(text: str) -> str:
+    return re.sub(r"://[^/\s]*@", "://", text)
+
+
+def message_in(line: str) -> str:
+    """Returns the text of a line that restic has printed as JSON, or else the line."""
+    try:
+        found = json.loads(line)
+        return str(found["message"] if "message" in found else f"{found['item']}: {found['error']['message']}")
+    except (ValueError, TypeError, KeyError):
+        return line
+
+
+def last_words(said: str) -> str:
+    """Returns restic's last messages as plain text, without its retries and what it says when it is ended."""
+    lines = [line for each in said.splitlines() for line in message_in(each).partition(QUESTION)[0].splitlines()]
+    causes = [NOISE.sub("", line).strip() for line in lines if not ENDED.search(line)]
+    return " ".join(list(dict.fromkeys(filter(None, causes)))[-3:])[-600:]
+
+
+def gone(where: str, cause: str) -> Failure:
+    return Failure("GONE", without_login(f"The repository {where} does not answer: {cause}"))
+
+
 def name_of(code: int, said: str, where: str) -> Failure:
     """What went wrong, from the exit code and the last words of restic."""
-    said = unrecovered(said)
-    last = " ".join(said.strip().splitlines()[-3:])[-600:]
+    said, where = unrecovered(said), without_login(where)
+    last = without_login(last_words(said))
     for name, words in WORDS.items():
         if words.search(said) and code not in CODES:
+            if name == "GONE":
+                # Go puts the cause last, after the request and the address.
+                return gone(where, next((part for part in last.split(": ")[-1:] if words.search(part)), last))
             keys = KEYS.get(where.partition(":")[0]) if name == "REFUSED" else ""
             return Failure(name, f"{where} does not accept {keys}: {last}" if keys else f"{where}: {last}")
     name, meaning = CODES.get(code, ("FAILED", f"restic ended with {code}."))
@@ -98,6 +129,8 @@ class Repository:
         # restic would try a host that is off for a minute or more.
         if self.path in peers.others(self.settings) and not peers.answers(self.settings, self.path):
             raise Failure("OFF", f"The backup host {peers.name_of(self.path)} does not answer.")
+        if cause := outages.cause_of(self.path):
+            raise gone(self.where, cause)
         if self.owner is None:
             try:
                 return self.run(*arguments, directory=directory)

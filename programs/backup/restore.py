@@ -151,6 +151,9 @@ def bring_back(settings: Settings, tier: str, found: Found, moment: float | None
             raise Failure("TRUNCATED", f"Snapshot {snapshot.id[:8]} of {tier} has no manifest.")
     with timed(phases, "check"):
         system.check(home, manifest)
+    if moment is not None:
+        # The backup may begin within the second that was asked for.
+        moment = max(moment, snapshot.first if system.REPLAYS else snapshot.end)
     # Where nothing is replayed, the snapshot's own moment is the one.
     until = min(moment, manifest["to"]) if moment is not None else manifest["to"]
     with timed(phases, "load"):

@@ -6,14 +6,16 @@ from __future__ import annotations
 import bisect
 import dataclasses
 import datetime
+import math
 import re
 import typing as t
 
+from ...plugins.module_utils._base import shared_backups
+from ...plugins.module_utils._base.moments import within_second
 from ...plugins.module_utils._base.times import iso
 from .settings import Failure, Json
 
-# Seconds by which the clocks of two hosts may differ before a date counts as wrong.
-TOLERANCE = 300.0
+TOLERANCE = shared_backups.TOLERANCE
 # The tag of a snapshot that was made at one moment with those of other stores.
 MOMENT = "moment"
 
@@ -42,6 +44,11 @@ class Snapshot:
         begin, end = float(tags.get("from", made)), float(tags.get("to", made))
         number = int(tags.get("number", 0))
         return cls(found["id"], made, begin, end, found.get("hostname", ""), size, number, tuple(tags.items()))
+
+    @property
+    def first(self) -> float:
+        """The earliest moment that it can restore."""
+        return min(self.begin, self.end)
 
     @property
     def position(self) -> tuple[float, float]:
@@ -94,7 +101,7 @@ def misdated(snapshots: t.Iterable[Snapshot], now: float) -> set[Snapshot]:
 def choose(snapshots: t.Iterable[Snapshot], moment: float | None, replays: bool, now: float) -> Snapshot:
     """The snapshot that was made last. For a moment, the one with the least log to replay, or the last one before it.
 
-    Of equal ones it is the first. Raises Failure.
+    A whole second also names a backup of that second. Of equal ones it is the first. Raises Failure.
     """
     found = list(snapshots)
     if not found:
@@ -104,8 +111,13 @@ def choose(snapshots: t.Iterable[Snapshot], moment: float | None, replays: bool,
     wrong = misdated(found, now)
     # A misdated snapshot can still be chosen by the very second that it shows.
     found = [one for one in found if one not in wrong or abs(one.end - moment) < 1]
-    # A set that is only a dump begins after its end, since no replay can stop within that second.
-    fitting = [one for one in found if (min(one.begin, one.end) <= moment <= one.end if replays else one.end <= moment)]
+    if replays:
+        # A set that is only a dump begins after its end, since no replay can stop within that second.
+        fitting = [one for one in found if one.first <= moment <= one.end]
+        fitting = fitting or [one for one in found if math.floor(one.first) == moment]
+    else:
+        limit = within_second(moment, [one.end for one in found])
+        fitting = [one for one in found if one.end <= limit]
     if not fitting:
         newest = sorted(found, key=lambda one: one.position)[-5:]
         spans = ", ".join(f"{iso(one.begin)} to {iso(one.end)}" for one in newest)

@@ -40,7 +40,17 @@ import sys
 import typing as t
 
 from ...plugins.module_utils._base.times import iso
-from ..backup import checks, escrow, listing, outcome, point_making, postgresql_upgrade, restore_commands, together
+from ..backup import (
+    checks,
+    escrow,
+    listing,
+    outages,
+    outcome,
+    point_making,
+    postgresql_upgrade,
+    restore_commands,
+    together,
+)
 from ..backup.after_boot import await_stores
 from ..backup.beside import beside, end, tidy
 from ..backup.drill import drill
@@ -164,6 +174,8 @@ def main(arguments: t.Sequence[str]) -> int:
             tiers = on_duty
     if given.scheduled and given.command in ("run", "together"):
         await_stores(settings, tiers)
+    elif given.command in ("run", "points", "status"):
+        outages.detect(settings)
     if given.command == "cancel" or (given.command in ("drill", "beside", "try-upgrade") and not given.scheduled):
         Waiting(settings).cancel()
     if given.command == "together":

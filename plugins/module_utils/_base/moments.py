@@ -58,6 +58,15 @@ class Unreachable(Exception):
     """No backup has that time."""
 
 
+def within_second(to: float, times: t.Iterable[float]) -> float:
+    """Returns the time of the backup that a whole second names, or else ``to``.
+
+    Listings round the time of a snapshot up, and other messages cut its fraction off. The listed one comes first.
+    """
+    near = [time for time in times if abs(time - to) < 1]
+    return max(near) if near and to == math.floor(to) and min(near) > to else to
+
+
 def backed_up(stores: Stores, data: Data) -> dict[str, list[str]]:
     """Returns the data that have backups."""
     found = {}
@@ -152,9 +161,19 @@ def nearest(stores: Stores, data: Data, to: float, now: float = 0) -> Point | No
     return None
 
 
+def limit_of(stores: Stores, data: Data, to: float, now: float) -> float:
+    """Returns ``to``, or a little more if a snapshot was made, or the logs begin, within that second."""
+    logs, others = split(stores, data)
+    if others:
+        return within_second(to, [end for tier in others for _begin, end in stores[tier]["spans"]])
+    spans = common_spans(stores, logs, now) if logs else []
+    is_covered = any(begin <= to <= end for begin, end in spans)
+    return to + 1 if not is_covered and any(math.floor(begin) == to for begin, _end in spans) else to
+
+
 def choose(stores: Stores, data: Data, to: float | None, now: float = 0) -> Point:
     """Returns the last moment up to ``to``, or the newest that is backed up. Raises Unreachable."""
-    limit, now = (math.inf, 0) if to is None else (to, now)
+    limit, now = (math.inf, 0) if to is None else (limit_of(stores, data, to, now), now)
     best = nearest(stores, data, limit, now)
     together = [point for point in shared(stores, data, now) if point["time"] <= limit] if len(data) > 1 else []
     recent = [point for point in together if not best or best["time"] - point["time"] <= PREFERRED]

@@ -223,3 +223,12 @@ def test_no_host_goes_on_after_a_first_phase_that_failed(tmp_path: pathlib.Path,
     write_files(tmp_path, {"hosts.json": inventory, "play.json": plays})
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
     assert (code == 0, "second phase" in shown) == (not problems, not problems), shown
+
+
+def test_a_backup_that_fails_ends_with_its_cause(tmp_path: pathlib.Path) -> None:
+    answer, cause = {"minio": {"kept": 1}, "redis": {"kept": 0}}, "redis: GONE: The repository does not answer"
+    inventory = {"all": {"vars": HERE, "children": {"backup": {"hosts": {"ops1": {}}}}}}
+    program = f"#!/bin/sh\necho '{json.dumps(answer)}'\necho '{cause}' >&2\nexit 1\n"
+    write_files(tmp_path, {"hosts.json": inventory, "bin/platform-backup": program})
+    code, shown = run_playbook(tmp_path, "playbooks/backup.yml")
+    assert code != 0 and cause in shown and "Backed up minio" in shown and "stdout_lines" not in shown, shown

@@ -49,6 +49,14 @@ def databases(platform):
 
 
 @pytest.mark.rare
+def test_the_second_in_which_the_first_backup_begins_can_be_restored(platform, backups, url):
+    first = backups.back_up()["from"]
+    ask(url, "DELETE FROM notes")
+    backups.restore(int(first))
+    assert notes(platform) == [1]
+
+
+@pytest.mark.rare
 def test_a_backup_with_the_leftover_of_a_killed_restore_can_be_restored(platform, backups, url):
     platform.sql('CREATE DATABASE "shop-restoring"')
     backups.back_up()

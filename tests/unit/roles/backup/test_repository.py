@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import json
 import pathlib
 
 import pytest
@@ -122,3 +123,38 @@ def test_restic_is_ended_only_while_a_request_keeps_failing(tmp_path, monkeypatc
     monkeypatch.setattr(part("backup.repository"), "PATIENCE", 0)
     repository = part("backup.repository").Repository(settings_in(tmp_path), "redis", "rest:https://192.0.2.7:8440/backup")
     assert code(lambda: repository.run("restore")) == expected
+
+
+REFUSAL = 'Stat(<config/>) returned error, retrying after 1.02s: Head "https://h/config": dial tcp 192.0.2.7:8440: connect: connection refused'
+CANCELED = "Fatal: unable to open config file: context canceled\nIs there a repository at the following location?\nrest:https://h/"
+ENDED = "\x1b[2Ksignal terminated received, cleaning up\n" + json.dumps({"message_type": "exit_error", "message": CANCELED})
+
+
+@pytest.mark.parametrize(
+    ("exit_code", "said", "sentence"),
+    [
+        (1, f"{REFUSAL}\n{REFUSAL}\n{ENDED}", "GONE: The repository rest:https://h does not answer: connection refused"),
+        (1, '{"message_type":"exit_error","code":1,"message":"Fatal: no space left on device"}', "FULL: rest:https://h: no space left on device"),
+        (3, '{"message_type":"error","error":{"message":"permission denied"},"item":"a"}', "made. a: permission denied"),
+        (1, '[1]\n"text"\n{"other": 1}', '[1] "text" {"other": 1}'),
+    ],
+)
+def test_a_failure_is_a_sentence_without_a_login(exit_code, said, sentence) -> None:
+    assert str(part("backup.repository").name_of(exit_code, said, "rest:https://who:secret@h")).endswith(sentence)
+
+
+@pytest.mark.parametrize(
+    ("spans", "replays", "moment", "expected"),
+    [
+        ([(20.4, 20.4)], False, 20, "20.4-20.4"),
+        ([(10, 10), (20.4, 20.4), (21.2, 21.2)], False, 20, "20.4-20.4"),
+        # The one that is listed with that second comes first.
+        ([(19.5, 19.5), (20.4, 20.4)], False, 20, "19.5-19.5"),
+        ([(10, 10), (21, 21)], False, 20, "10-10"),
+        ([(10, 10), (20.4, 20.4)], False, 20.1, "10-10"),
+        ([(20.2, 20.7)], True, 20, "20.2-20.7"),
+        ([(10, 30), (20.2, 20.7)], True, 20, "10-30"),
+    ],
+)
+def test_a_printed_second_names_its_snapshot(spans, replays, moment, expected) -> None:
+    assert part("backup_base.order").choose(snapshots(*spans), moment, replays, NOW).id == expected

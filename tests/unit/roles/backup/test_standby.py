@@ -9,9 +9,10 @@ import time
 import pytest
 from backup_program import NOW, code, part, settings_in
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import shared_backups
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import with_data
-from ansible_collections.novacorrente.platform.programs.backup import attempts, jobs, restore, shared_state
+from ansible_collections.novacorrente.platform.programs.backup import attempts, jobs, restore
 from ansible_collections.novacorrente.platform.programs.backup_base import ledger, peers, standby
 from ansible_collections.novacorrente.platform.programs.backup_base.order import Snapshot
 from ansible_collections.novacorrente.platform.programs.backup_base.standby import Duty
@@ -65,12 +66,12 @@ def test_entries_that_another_host_s_restore_has_removed_are_not_expected():
 
 def test_a_date_in_the_future_does_not_hide_missing_backups():
     states = [{"success": NOW - 900, "recovery_point": NOW - 900}, {"success": NOW - 60, "recovery_point": NOW + 900}]
-    assert shared_state.newest_backup(states, NOW) == {"success": NOW - 60, "recovery_point": NOW - 900}
+    assert shared_backups.newest_backup(states, NOW) == {"success": NOW - 60, "recovery_point": NOW - 900}
 
 
 def test_the_last_drill_by_any_host_counts():
     failed, passed = {"drill_result": 0, "drill_time": 3, "drill_success": 1}, {"drill_result": 1, "drill_success": 2}
-    assert shared_state.last_drill([failed, passed]) == {"drill_result": 0, "drill_time": 3, "drill_success": 2}
+    assert shared_backups.last_drill([failed, passed]) == {"drill_result": 0, "drill_time": 3, "drill_success": 2}
 
 
 class TwoHosts:

@@ -130,3 +130,12 @@ def test_two_logs_at_one_second_agree():
     group = {"apps": ["shop"], "data": {tier: ["shop"] for tier in known}}
     assert not app_restore.disagreement(group, known, list(known), "", 50, 0)
     assert "postgresql stays as it is" in app_restore.disagreement(group, known, ["mongodb"], "", 50, 0)
+
+
+@pytest.mark.parametrize(
+    ("replays", "spans", "time"),
+    [(False, [(20.4, 20.4)], 20.4), (False, [(5, 5), (20.4, 20.4)], 20.4), (True, [(20.2, 20.7)], 21)],
+)
+def test_a_second_that_was_printed_without_its_fraction_names_its_backup(replays, spans, time):
+    stores = {"store": {"replays": replays, "spans": spans}}
+    assert moments.choose(stores, {"store": ["shop"]}, 20, now=100)["time"] == time

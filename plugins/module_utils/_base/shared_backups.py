@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a backup host reports of a store when other hosts back it up too. Pure."""
+"""What a backup host reports of a store when other hosts back it up too. Pure. Private to this collection."""
 
 from __future__ import annotations
 
 import typing as t
 
-from ..backup_base.order import TOLERANCE
-from ..backup_base.settings import Json
+from .files import Json
 
+# Seconds by which the clocks of two hosts may differ before a date counts as wrong.
+TOLERANCE = 300.0
 # These say how much a loss would cost, whichever host has made the backup.
 NEWEST = ("success", "recovery_point")
 
