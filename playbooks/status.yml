@@ -1,6 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Shows the health of all members and clusters as a table. It changes nothing, and fails if anything is unhealthy.
+# That includes a backup that fails or is overdue, and a failed drill.
 #   ansible-playbook playbooks/status.yml -i inventories/prod
 # It refuses `--limit` and `tier`. To check one tier, use `gate.yml`.
 #
@@ -22,7 +23,7 @@
         tiers: "{{ lookup('novacorrente.platform.rollout', 'mine') | map(attribute='tier') }}"
         root: "{{ platform_root | default('/srv/platform') }}"
         backups: "{{ backup_directory | default(platform_root | default('/srv/platform') ~ '/backup') }}"
-        backup_tiers: "{{ lookup('novacorrente.platform.backups') | list if 'backup' in group_names else omit }}"
+        backup_place: "{{ groups['backup'].index(inventory_hostname) + 1 if 'backup' in group_names else 0 }}"
       register: platform_members
       # A host that cannot be looked at is part of the report.
       failed_when: false
@@ -64,11 +65,10 @@
           alerting=hostvars[groups['prometheus'] | default(status_hosts, true) | first | default('localhost')],
           repositories=hostvars[status_backup_host].backup_extra_repositories | default([], true),
           former=status_hosts | map('extract', hostvars, ['platform_members', 'former']) | select('defined') | combine,
-          access=dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'people']) | map('default', none))
-                      | rejectattr('1', 'none')),
+          reports=dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'report'])
+                                          | map('default', {}))),
           people=dict(status_hosts | zip(status_hosts | map('extract', hostvars, 'platform_people') | map('default', []))),
-          compared=dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'compared']) | map('default', {}))),
-          backup_problems=hostvars[status_backup_host].platform_members.backup_problems | default([])) }}"
+          lock_hosts=lookup('novacorrente.platform.hosts', 'lock hosts')) }}"
       vars:
         # The first one that has answered makes the backups. A standby has only the results of its last takeover.
         status_backup_host: >-

@@ -42,11 +42,11 @@ imported:
 incidents:
   run: >-
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
-    tests/e2e/one_host/test_boot.py
+    tests/e2e/one_host/test_boot.py tests/e2e/one_host/test_health.py
   lane: one-host
-  minutes: 9
+  minutes: 15
   paths: [docs/runbooks, docs/guides/run-a-database.md, playbooks, roles/app, roles/backup, programs/copies,
-          programs/ops, "plugins/*/_copies", examples/mariadb]
+          programs/ops, "plugins/*/_copies", "plugins/*/_health", examples/mariadb]
 team:
   run: pytest tests/e2e/one_host/test_team.py
   lane: one-host

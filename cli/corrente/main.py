@@ -22,7 +22,7 @@ from corrente.text import inert
 
 
 class Verb(t.NamedTuple):
-    """``module`` is below corrente.commands. A ``quick`` one does not import Ansible, which takes half a second."""
+    """``module`` is below corrente.commands. A ``quick`` one starts without Ansible, which takes half a second."""
 
     module: str
     summary: str

@@ -16,6 +16,7 @@ from corrente import processes
 from corrente.errors import Failure
 from corrente.layout import Tier
 from corrente.project import Project
+from corrente.remote import NotSetUp
 
 Object = dict[str, t.Any]
 APP, PART = "app.kubernetes.io/name", "app.kubernetes.io/component"
@@ -66,7 +67,8 @@ class Pods:
             output, errors = process.communicate(given)
         if process.returncode:
             cause = errors.decode(errors="replace").strip().rpartition("\n")[2]
-            raise Failure(f"The cluster {self.tier.cluster['name']}: {cause}", f"Run {self.project.command('doctor')}.")
+            kind = NotSetUp if "(NotFound)" in cause else Failure
+            raise kind(f"The cluster {self.tier.cluster['name']}: {cause}", f"Run {self.project.command('doctor')}.")
         return output
 
     def get(self, *words: str) -> Object:

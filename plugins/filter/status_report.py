@@ -39,7 +39,7 @@ options:
     elements: str
     default: []
   backup_problems:
-    description: Failures of backups, as M(novacorrente.platform.status) reports them.
+    description: Further failures of backups, beside those in O(reports). Each is a fault.
     type: list
     elements: str
     default: []
@@ -50,21 +50,20 @@ options:
     description: The data that no application has any more, as M(novacorrente.platform.status) reports them.
     type: dict
     default: {}
-  access:
-    description: By host, the people that M(novacorrente.platform.status) reports. Access that a host should have removed is a fault.
+  reports:
+    description: By host, RV(novacorrente.platform.status#module:report). It is empty for a host that did not answer.
     type: dict
     default: {}
-    version_added: 0.6.0
   people:
     description: By host, the value of C(platform_people).
     type: dict
     default: {}
     version_added: 0.6.0
-  compared:
-    description: By host, RV(novacorrente.platform.status#module:compared). A difference from what should run is a fault.
-    type: dict
-    default: {}
-    version_added: 0.6.0
+  lock_hosts:
+    description: The hosts that keep the platform's lock.
+    type: list
+    elements: str
+    default: []
 """
 
 EXAMPLES = r"""
@@ -79,7 +78,7 @@ _value:
   type: dict
   contains:
     ok:
-      description: Whether every member and every cluster is healthy.
+      description: Whether the platform is healthy. It is if there is no problem.
       type: bool
     tiers:
       description: By tier, by cluster, the verdict, margin and reasons of its gate.
@@ -91,8 +90,12 @@ _value:
           images' labels, or the first 12 characters of an image's digest, after its name and tag where it has a tag.
       type: list
       elements: dict
+    problems:
+      description: All that is wrong with members, clusters, disks, certificates, backups and drills, with advice.
+      type: list
+      elements: str
     warnings:
-      description: What is wrong with the backups and the alert channels, which does not change C(ok), and access that a host should have removed.
+      description: What does not change C(ok), such as alerts that reach nobody.
       type: list
       elements: str
     text:
@@ -100,17 +103,17 @@ _value:
       type: str
 """
 
-import shlex
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import image_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import left_data
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.people import kept_access
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._health import verdict
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import channels
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock.holder import is_gone
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.members import clusters_of
 
 Values = t.Mapping[str, t.Any]
@@ -130,9 +133,9 @@ def status_report(
     backup_problems: t.Sequence[str] = (),
     alerting: Values | None = None,
     former: left_data.Former | None = None,
-    access: t.Mapping[str, Values] | None = None,
+    reports: t.Mapping[str, dict[str, t.Any]] | None = None,
     people: t.Mapping[str, t.Sequence[Values]] | None = None,
-    compared: t.Mapping[str, dict[str, t.Any]] | None = None,
+    lock_hosts: t.Sequence[str] = (),
 ) -> dict[str, t.Any]:
     clusters = {tier: clusters_of(tier, gates.get(tier) or {"msg": "no member of it could be asked"}) for tier in wanted}
     members = [
@@ -141,18 +144,40 @@ def status_report(
         for host in names
     ]
     tiers = {tier: {name: cluster(result) for name, result in found.items()} for tier, found in clusters.items()}
-    ok = all(not item["faults"] for item in members) and all(gate["verdict"] == "pass" for found in tiers.values() for gate in found.values())
-    warnings = [*backup_problems, *left_data.warnings_of(former or {})]
+    known = {host: report for host, report in (reports or {}).items() if report}
+    seen = verdict.Observed(
+        members=list(map(for_verdict, members)),
+        reports=known,
+        silent={host: f"{host} does not answer." for host in reports or {} if host not in known},
+        placed=wanted,
+        people=people or {},
+        runs=[run for run in verdict.holders_of(known, lock_hosts) if not is_gone(run)],
+        further=[*cluster_problems(tiers), *backup_problems],
+    )
+    found = verdict.evaluate(seen, lambda words: f"`corrente {words}`")
+    warnings = [*found.notes, *left_data.warnings_of(former or {})]
     if catalog and (warning := place.warning_of(catalog, repositories, with_volumes(catalog, hosts))):
         warnings.append(f"{warning} {place.FIX}")
     if alerting is not None and (warning := channels.warning_of(alerting, "prometheus" in alerting["group_names"])):
         warnings.append(warning)
-    if kept := kept_access(access or {}, people or {}, "`corrente deploy`"):
-        warnings, ok = [*kept, *warnings], False
-    if actions := reconcile.from_reports(compared or {}, wanted):
-        warnings, ok = [*reconcile.in_words(actions, lambda words: shlex.join(["corrente", *words])), *warnings], False
-    text = text_of(members, tiers, warnings, ok)
-    return {"ok": ok, "tiers": tiers, "members": members, "warnings": warnings, "text": text}
+    text = text_of(members, tiers, warnings, found)
+    sentences = {"problems": found.problems, "warnings": warnings}
+    return {"ok": found.ok, "tiers": tiers, "members": members, **sentences, "text": text}
+
+
+def for_verdict(item: Values) -> verdict.Member:
+    tier, host = item["tier"], item["host"]
+    return verdict.Member(tier, host, [f"{tier} {host}: {fault}" for fault in item["faults"]])
+
+
+def title_of(tier: str, name: str) -> str:
+    return tier if name == tier else f"{tier} {name}"
+
+
+def cluster_problems(tiers: t.Mapping[str, t.Mapping[str, Values]]) -> list[str]:
+    """Returns a sentence for each cluster whose gate does not pass."""
+    gates = {title_of(tier, name): gate for tier, clusters in tiers.items() for name, gate in clusters.items()}
+    return [f"The health check of {title} does not pass." for title, gate in gates.items() if gate["verdict"] != "pass"]
 
 
 def with_volumes(catalog: Catalog, hosts: t.Mapping[str, Values | None]) -> set[str]:
@@ -205,19 +230,21 @@ def cluster(result: Values) -> dict[str, t.Any]:
     return {"verdict": result.get("verdict", "unknown"), "margin": result.get("margin"), "reasons": reasons}
 
 
-def text_of(members: t.Sequence[Values], tiers: t.Mapping[str, t.Mapping[str, Values]], warnings: list[str], ok: bool) -> str:
+def text_of(
+    members: t.Sequence[Values],
+    tiers: t.Mapping[str, t.Mapping[str, Values]],
+    warnings: list[str],
+    found: verdict.Verdict,
+) -> str:
     lines = [*aligned([COLUMNS, *(row_of(item) for item in members)]), ""]
     for tier, clusters in tiers.items():
         for name, gate in clusters.items():
-            title = tier if name == tier else f"{tier} {name}"
-            lines.append(f"{title}: {gate['verdict']}{margin_text(gate['margin'])}")
+            lines.append(f"{title_of(tier, name)}: {gate['verdict']}{margin_text(gate['margin'])}")
             lines.extend(f"    {reason}" for reason in gate["reasons"])
-    faults = [f"    {item['tier']} {item['host']}: {fault}" for item in members for fault in item["faults"]]
-    if faults:
-        lines += ["", "Members that are not healthy:", *faults]
-    if warnings:
-        lines += ["", "Warnings:", *(f"    {warning}" for warning in warnings)]
-    lines += ["", "Everything is healthy." if ok else "Not everything is healthy."]
+    for heading, sentences in (("Warnings:", warnings), ("Problems:", found.problems)):
+        if sentences:
+            lines += ["", heading, *(f"    {inert(sentence, secrets=())}" for sentence in sentences)]
+    lines += ["", found.summary]
     return "\n".join(lines)
 
 

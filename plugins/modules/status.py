@@ -40,9 +40,13 @@ options:
     type: path
     default: /srv/platform/backup
   backup_tiers:
-    description: The stores that are backed up. RV(backup_problems) leaves out others, such as one that was removed. By default it has all.
+    description: The stores whose backups are checked. By default all that have a schedule.
     type: list
     elements: str
+  backup_place:
+    description: The position of the host among the backup hosts, from 1. With 0, no backup is checked.
+    type: int
+    default: 0
 """
 
 EXAMPLES = r"""
@@ -91,22 +95,16 @@ backups:
   returned: success
   type: dict
   sample: {mongodb: "2026-12-17T06:00:00Z"}
-compared:
-  description: The host's copy of the record of what should run, and what is observed. Private to this collection.
-  returned: always
+report:
+  description: The host's part of the verdict on the platform. Private to this collection.
+  returned: success
   type: dict
-  version_added: 0.6.0
 former:
   description: By the name under which they are stored, the data that no application has any more.
   returned: success
   type: dict
-people:
-  description: By name, the role and the public keys of each person who can log in.
-  returned: success
-  type: dict
-  version_added: 0.6.0
 backup_problems:
-  description: What went wrong in the last backup of each tier, or when its copy in S3 was pruned.
+  description: What is wrong with the backups, their pruning and the last drill.
   returned: success
   type: list
   elements: str
@@ -118,23 +116,16 @@ import glob
 import itertools
 import json
 import os
-import time
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker, port_check
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
-from ansible_collections.novacorrente.platform.plugins.module_utils._desired import observation, stored
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import (
-    access,
-    conditions,
-    release_watch,
-    serving,
-)
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired import stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import backup_health, conditions, serving
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.applications import former
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import recorded_problems
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_TIER
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.status import Service, days_left, faults, services_by_tier
@@ -147,10 +138,13 @@ def main() -> t.NoReturn:
             "root": {"type": "path", "default": "/srv/platform"},
             "backups": {"type": "path", "default": "/srv/platform/backup"},
             "backup_tiers": {"type": "list", "elements": "str"},
+            "backup_place": {"type": "int", "default": 0},
         },
         supports_check_mode=True,
     )
     containers = inspect(module)
+    for container in containers:
+        container["State"]["Health"] = {"Status": port_check.health_of(container)}
     services = services_by_tier(containers)
     tiers = {}
     for tier in module.params["tiers"]:
@@ -163,30 +157,10 @@ def main() -> t.NoReturn:
     for app, cause in stored.fenced(module.params["root"]).items():
         if app in tiers:
             tiers[app]["faults"] = [f"it {cause}, so it is stopped. {stored.ADVICE}"]
-    if tiers:
-        # The report has a row for each member and none for the host.
-        list(tiers.values())[-1]["faults"] += recorded_problems(time.time())
-        list(tiers.values())[-1]["faults"] += [each.text for each in conditions.of_host(module.params["root"], 0)]
-    for app, sentence in release_watch.reports(module.params["root"], time.time()).items():
-        if app in tiers:
-            tiers[app]["faults"].append(f"{sentence} `corrente rollback {app}` rolls it back.")
-    directory = module.params["backups"]
-    problems = backup_problems(directory, module.params["backup_tiers"])
-    found = {"tiers": tiers, "backups": backups(directory), "backup_problems": problems, "former": former()}
-    compared = observation.for_status(module.params["root"])
-    module.exit_json(changed=False, **found, people=access.granted(), compared=compared)
-
-
-def backup_problems(directory: str, tiers: list[str] | None) -> list[str]:
-    """A backup that reached only this host has a recent time, so the time alone would hide a copy that fails."""
-    found = []
-    for path in sorted(glob.glob(f"{directory}/sets/*.json")):
-        tier, _separator, kind = os.path.basename(path).partition(".")
-        key = {"json": "problem", "kept.json": "prune_problem"}.get(kind)
-        problem = key and json.loads(read_file(path) or b"{}").get(key)
-        if problem and (tiers is None or tier in tiers):
-            found.append(f"Backup of {tier}: {problem}")
-    return found
+    report = conditions.report(module.params["root"], module.params["backup_place"], module.params["backup_tiers"])
+    problems = [each["text"] for each in report["conditions"] if each["kind"] in backup_health.FAULTS]
+    found = {"tiers": tiers, "backups": backups(module.params["backups"]), "backup_problems": problems}
+    module.exit_json(changed=False, **found, former=former(), report=report)
 
 
 def backups(directory: str) -> dict[str, str]:

@@ -14,7 +14,7 @@ from ...plugins.module_utils._base.locks import locked
 from . import peers
 from .settings import Settings, read, write
 
-# module_utils/_host/conditions.py reads it too.
+# module_utils/_host/backup_health.py reads it too.
 FILE = "standby.json"
 # Seconds without an answer before a standby takes over. A quick reboot should not cost a base backup.
 TAKEOVER_SECONDS = 90

@@ -45,8 +45,8 @@ def members(tier: str = "") -> list[Container]:
     for each in listed:
         labels, state = each["Config"]["Labels"], each["State"]
         health = (state.get("Health") or {}).get("Status", "healthy")
-        if not tier and health == "healthy" and (url := port_check.url_of(each)):
-            health = "healthy" if port_check.passes(url, port_check.timeout_of(each)) else "unhealthy"
+        if not tier:
+            health = port_check.health_of(each) or health
         fault = faults.get(labels.get(LABEL_PROJECT))
         container = Container(
             id=each["Id"],

@@ -3,14 +3,12 @@
 
 from __future__ import annotations
 
-import dataclasses
 import pathlib
-import time
 
 from ...plugins.module_utils._base import certificate_series
 from ...plugins.module_utils._base.files import Json, read_json
-from ...plugins.module_utils._desired import observation, stored
-from ...plugins.module_utils._host import access, conditions, platform_lock, release_watch
+from ...plugins.module_utils._desired import stored
+from ...plugins.module_utils._host import conditions
 from ...plugins.module_utils._host.deployments import Deployments
 from ...plugins.module_utils._release.on_disk import Releases
 
@@ -21,14 +19,7 @@ def root() -> str:
 
 
 def problems(backup_place: int) -> Json:
-    return {
-        "conditions": list(map(dataclasses.asdict, conditions.of_host(root(), backup_place))),
-        "switching": sorted(file.parent.name for file in pathlib.Path(root()).glob("*/switching")),
-        "holder": platform_lock.live_holder(root()),
-        "people": access.granted(),
-        "compared": observation.for_status(root()),
-        "worse": release_watch.reports(root(), time.time()),
-    }
+    return conditions.report(root(), backup_place)
 
 
 def history() -> Json:

@@ -168,7 +168,7 @@ class World:
         return found + ["the data are half replaced"] * self.backups.is_half
 
     def status(self):
-        """Returns the commands that `corrente status` advises, as cli/corrente/commands/status.py finds them."""
+        """Returns the commands that `corrente status` advises, as plugin_utils/_health/verdict.py finds them."""
         reports = {host.name: host.status() for host in self.on}
         found = reconcile.advice(reconcile.from_reports(reports, self.placement))
         for host in self.on:

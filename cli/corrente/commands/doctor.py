@@ -13,15 +13,16 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import requirements, run_result
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
-from corrente import installation, losses, playbooks, site_checks
+from corrente import health, installation, losses, playbooks, site_checks
 from corrente.cache import layout_of
 from corrente.checks import FAULT, OK, WARNING, Check
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.json_output import json_option
+from corrente.layout import Layout
 from corrente.project import Project, chosen, common_options, find_root
 from corrente.remote import SSH_FAILED, Remote
-from corrente.text import inert
+from corrente.text import inert, printable
 
 COLOURS = {OK: "green", WARNING: "yellow", FAULT: "red"}
 # By a part of ssh's message, since its exit status is the same for all.
@@ -76,6 +77,20 @@ def pushed(project: Project) -> Check:
     return Check(OK, "The inventory is pushed")
 
 
+def healthy(project: Project, layout: Layout) -> Check:
+    """Gives the verdict of `status`. An inventory that only waits for its deployment is no fault."""
+    tiers = [tier for tier in layout.tiers.values() if not tier.cluster or shutil.which("kubectl")]
+    members, verdict = health.check(project, layout, health.with_containers(tiers))
+    if verdict.ok:
+        return Check(OK, "The members, disks, certificates and backups are healthy")
+    if not verdict.is_undeployed:
+        return Check(FAULT, verdict.summary, "\n".join(map(printable, verdict.problems)))
+    if not any(member.containers for member in members):
+        return Check(OK, "The platform is not deployed yet")
+    what = ", ".join(verdict.unhealthy) or "changes of the inventory or of the version"
+    return Check(WARNING, f"Not deployed yet: {what}", f"Run {project.command('deploy')}.")
+
+
 def platform(project: Project) -> t.Iterator[Check]:
     layout = layout_of(project)
     if any(tier.cluster for tier in layout.tiers.values()):
@@ -87,6 +102,8 @@ def platform(project: Project) -> t.Iterator[Check]:
     with concurrent.futures.ThreadPoolExecutor(32) as pool:
         logins = list(pool.map(login, [Remote(project, host) for host in layout.hosts.values()]))
     yield from logins
+    if all(check.level != FAULT for check in logins):
+        yield healthy(project, layout)
     if all(check.level == OK for check in logins):
         inventory = Inventory(project)
         inventory.value("platform_ca_passphrase")
@@ -113,7 +130,8 @@ def checks() -> t.Iterator[Check]:
 def doctor_command() -> None:
     """Check this machine, DNS, SSH, the inventory and the hosts, and say how to fix each fault. It changes nothing.
 
-    It also says what the loss of each host would stop.
+    It fails if `corrente status` does, unless the inventory only waits for its deployment. It also says what the
+    loss of each host would stop.
 
     \b
       corrente doctor
@@ -123,8 +141,8 @@ def doctor_command() -> None:
         made.append(check._asdict())
         run_result.note(checks=made)
         click.echo(click.style(f"{check.level:8}", fg=COLOURS[check.level]) + inert(check.text))
-        if check.fix:
-            click.echo(f"{'':8}{check.fix}")
+        for line in check.fix.splitlines():
+            click.echo(f"{'':8}{line}")
         faults += check.level == FAULT
     if faults:
         raise Failure(f"Faults found: {faults}.", "Fix them, and run this again.")

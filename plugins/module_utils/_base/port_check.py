@@ -64,3 +64,11 @@ def passes(url: str, timeout: float) -> bool:
             connection = stack.enter_context(tls.wrap_socket(connection))
         return converse(connection, parts.query)
     return False
+
+
+def health_of(container: t.Mapping[str, t.Any]) -> str:
+    """Returns the engine's word for a container's health, or nothing if it has no check. A rare check is made now."""
+    health = str((container["State"].get("Health") or {}).get("Status", ""))
+    if container["State"]["Status"] == "running" and health in ("healthy", "") and (url := url_of(container)):
+        return "healthy" if passes(url, timeout_of(container)) else "unhealthy"
+    return health

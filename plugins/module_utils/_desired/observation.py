@@ -12,7 +12,7 @@ from .._base import docker
 from .._base.files import Json
 from .._release.model import LABEL_TIER, Container, Seen, Wanted, faults, parse_containers
 from .._release.on_disk import Releases
-from . import holds, reconcile, singletons, stored
+from . import holds, singletons, stored
 from .model import Desired, Host, Member, as_json
 
 
@@ -51,10 +51,7 @@ def history_of(root: str, name: str) -> Json:
 
 
 def for_status(root: str) -> Json:
-    """Returns this host's copy of the record, and what is observed. Empty if the engine does not answer.
-
-    If all hosts have the same generation and are `in_line`, there is nothing to compare between them.
-    """
+    """Returns this host's copy of the record, and what is observed. Empty if the engine does not answer."""
     copy = stored.read(root)
     desired = Desired.of(copy)
     try:
@@ -62,9 +59,4 @@ def for_status(root: str) -> Json:
         seen = observe(root, desired, os.listdir(root) if os.path.isdir(root) else [])
     except docker.EngineError:
         return {}
-    is_plain = all(app.current and not app.current.pending and not app.coming for app in desired.apps.values())
-    host = stored.host_name(root)
-    # Only the answers of the other hosts show whether a singleton runs there.
-    is_standby = any(app.singleton and app.active != host for app in desired.apps.values())
-    in_line = is_plain and not is_standby and not reconcile.reconcile(desired, {host: seen})
-    return {"desired": copy, "observed": as_json(seen), "in_line": in_line}
+    return {"desired": copy, "observed": as_json(seen)}

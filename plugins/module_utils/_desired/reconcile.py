@@ -28,6 +28,7 @@ MOVE = "move"
 MISSED_ROLLOUT, MISSED_RESTORE = "has missed a rollout", "was not started after a restore of its data"
 MOVED = "was moved off this host, or removed"
 REPLACED = "has the data from before a recovery on another host"
+NOT_YET_HERE, STILL_HERE = "is in the inventory, and does not run", "runs, although the inventory has it elsewhere"
 
 # By tier, its hosts.
 Placement = t.Mapping[str, t.Sequence[str]]
@@ -204,10 +205,10 @@ def with_inventory(desired: Desired, hosts: t.Mapping[str, Host], placed: Placem
     for name, app in desired.apps.items():
         for host in [host for host in placed.get(name, ()) if host in hosts and host not in app.hosts]:
             if not hosts[host].members.get(name, Member()).is_up:
-                found.append(Action(START, name, host, "is in the inventory, and does not run"))
+                found.append(Action(START, name, host, NOT_YET_HERE))
         for host in [host for host in app.hosts if host in hosts and host not in placed.get(name, app.hosts)]:
             if hosts[host].members.get(name, Member()).running:
-                found.append(Action(REMOVE, name, host, "runs, although the inventory has it elsewhere"))
+                found.append(Action(REMOVE, name, host, STILL_HERE))
         if app.active and app.active not in hosts and hosts.keys() & placed.get(name, ()):
             found.append(Action(MOVE, name, "", f"has to move, because its host {app.active} does not answer"))
     return found

@@ -77,10 +77,15 @@ def save_series(series: Series) -> bool:
     return write_json(series_path(series.identity), dataclasses.asdict(series))
 
 
+def is_report_old(now: float) -> bool:
+    """Tells whether the last pass was more than a day ago."""
+    return bool(now - read_json(state_path("report.json")).get("time", now) > DAY)
+
+
 def recorded_problems(now: float) -> list[str]:
-    """For status.yml: what the last pass has found, or that there has been none for a day."""
+    """For `status`: what the last pass has found, or that there has been none for a day."""
     report = read_json(state_path("report.json"))
-    if report and now - report["time"] > DAY:
+    if is_report_old(now):
         return [f"certificates were last checked on {day_of(report['time'])}: see systemctl status platform-certificates.timer"]
     return list(report.get("problems", []))
 

@@ -27,10 +27,22 @@ def test_the_run_that_changes_people_names_the_host_that_is_off(tmp_path, off, c
     assert (code, "c is off" in shown and "`corrente deploy`" in shown) == (0, bool(off and changed)), shown
 
 
-def test_the_report_of_status_fails_for_that_host(tmp_path):
-    ben = {"ben": {"role": "admin", "keys": ["ssh-ed25519 B"]}}
-    hosts = {name: {"platform_members": {"tiers": {}, "people": people}} for name, people in (("a", {}), ("c", ben))}
+BEN = {"ben": {"role": "admin", "keys": ["ssh-ed25519 B"]}}
+
+
+@pytest.mark.parametrize(
+    ("found", "said"),
+    [
+        ({"people": BEN}, "c: ben still has access as admin"),
+        ({"conditions": [{"kind": "backup", "text": "It is overdue."}]}, "c: It is overdue. `corrente backups --now`"),
+        ({}, ""),
+    ],
+)
+def test_the_report_of_status_fails_for_that_host(tmp_path, found, said):
+    healthy = {"holder": None, "conditions": [], "switching": [], "people": {}}
+    reports = {"a": healthy, "c": {**healthy, **found}}
+    hosts = {name: {"platform_members": {"tiers": {}, "report": report}} for name, report in reports.items()}
     report = yaml.safe_load((REPOSITORY / "playbooks/status.yml").read_text())[-1]
-    write_files(tmp_path, {"hosts.json": {"all": {"vars": HERE, "hosts": {**hosts, "b": {}}}}, "play.json": [report]})
+    write_files(tmp_path, {"hosts.json": {"all": {"vars": HERE, "hosts": hosts}}, "play.json": [report]})
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")
-    assert code and "c: ben still has access as admin" in shown, shown
+    assert bool(code) == bool(said) and (said or "Everything is healthy.") in shown, shown

@@ -9,7 +9,8 @@ from plays import REPOSITORY, write_files
 
 from ansible_collections.novacorrente.platform.plugins.filter.status_report import status_report
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import access
-from corrente import conditions
+from corrente import health
+from corrente.layout import Layout
 from corrente.project import Project
 
 ANA = {"name": "ana", "role": "admin", "keys": ["ssh-ed25519 A ana"]}
@@ -46,8 +47,8 @@ def test_status_names_the_access_that_a_returned_host_has_kept(tmp_path, monkeyp
     write_files(tmp_path, {"inventories/prod/hosts.yml": json.dumps(hosts)})
     monkeypatch.chdir(tmp_path)
     answers = {name: {"holder": None, "conditions": [], "switching": [], "people": seen[name]} for name in seen}
-    faults = conditions.evaluate(Project(tmp_path, "prod"), answers, None)[0]
-    full = status_report({}, {}, {}, access=seen, people=dict.fromkeys(seen, inventory))
+    faults = health.evaluate(Project(tmp_path, "prod"), Layout({}, {}), [], answers, "").problems
+    full = status_report({}, {}, {}, reports=answers, people=dict.fromkeys(seen, inventory))
     assert (len(faults), full["ok"]) == (bool(said), not said)
     for text in [*faults, full["text"]] if said else ():
         assert f"c: {said}" in text and "deploy` removes" in text
@@ -57,4 +58,4 @@ def test_a_host_of_an_earlier_version_is_left_out(tmp_path):
     answers = {name: {"holder": None, "conditions": [], "switching": []} for name in "ab"}
     (tmp_path / "inventories").mkdir()
     answers["b"]["people"] = host_with(tmp_path, [ANA])
-    assert conditions.evaluate(Project(tmp_path, "prod"), answers, None) == ([], [])
+    assert health.evaluate(Project(tmp_path, "prod"), Layout({}, {}), [], answers, "").ok

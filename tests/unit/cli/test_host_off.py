@@ -10,7 +10,8 @@ from unittest import mock
 import pytest
 from click.testing import CliRunner
 
-from corrente import conditions, remote
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._health import verdict
+from corrente import remote
 from corrente.commands import pages, releases
 from corrente.layout import Host
 from corrente.remote import VIEW, Remote, Unreachable
@@ -28,7 +29,7 @@ from corrente.remote import VIEW, Remote, Unreachable
 )
 def test_a_stale_lock_on_one_host_is_no_rollout(locks: dict[str, str], running: list[str]) -> None:
     known = {host: {"holder": {"run": run} if run else None} for host, run in locks.items()}
-    assert [each["run"] for each in conditions.holders_of(known, ["a", "b", "c"])] == running
+    assert [each["run"] for each in verdict.holders_of(known, ["a", "b", "c"])] == running
 
 
 def test_histories_with_gaps_are_merged_by_run() -> None:
@@ -68,6 +69,14 @@ def test_a_slow_answer_is_awaited_and_a_dead_connection_is_not(
     monkeypatch.setattr(remote, "CHECK_SECONDS", 0.5)
     with pytest.raises(Unreachable, match=r"cannot reach a: no answer within 0\.5 s"):
         through('[ "$1" = -O ] || exec sleep 60', tmp_path).ask(VIEW, "former")
+
+
+@pytest.mark.parametrize("program", [VIEW, remote.RUN])
+def test_a_command_that_hangs_is_not_blamed_on_ssh(tmp_path, monkeypatch, program) -> None:
+    monkeypatch.setattr(remote, "SLOW_SECONDS", 0.1)
+    monkeypatch.setattr(remote, "TIMEOUT", 0.2)
+    with pytest.raises(Unreachable, match="SSH reaches a, but the command there has not ended"):
+        through('case "$*" in *sudo*) exec sleep 60 ;; esac', tmp_path).ask(program, "recovery_points")
 
 
 def test_a_page_is_opened_on_the_second_monitoring_host(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -96,3 +96,8 @@ def test_a_cluster_that_nobody_could_ask_is_unknown():
 def test_the_gate_of_a_tier_with_one_cluster_has_no_name_of_its_own():
     found = status_report({"data1": {"redis": MEMBER}, "data2": {"redis": MEMBER}}, WANTED, {"redis": gate()})
     assert (found["ok"], "redis: pass, can lose 1 more" in found["text"]) == (True, True)
+
+
+def test_a_failing_backup_is_a_problem_and_no_warning():
+    found = status_report({}, {}, {}, backup_problems=["Backup of redis: GONE"])
+    assert (found["ok"], found["problems"], found["warnings"]) == (False, ["Backup of redis: GONE"], [])

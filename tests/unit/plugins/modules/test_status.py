@@ -27,6 +27,6 @@ def test_a_member_is_judged_by_the_slot_in_use(tmp_path, monkeypatch, run_module
 
     answer = run_module("status", tiers=["api", "redis"], root=str(tmp_path), backups=str(tmp_path))
     tiers = answer["tiers"]
-    assert answer["compared"]["observed"]["members"]["api"]["running"] == ["r2"]
+    assert answer["report"]["compared"]["observed"]["members"]["api"]["running"] == ["r2"]
     assert list(tiers) == ["api"]
     assert {name: tiers["api"][name] for name in ("release", "previous", "faults")} == {"release": "r2", "previous": "r1", "faults": []}

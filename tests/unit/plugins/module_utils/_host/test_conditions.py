@@ -5,10 +5,12 @@ import os
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import address, conditions, disks
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import address, backup_health, disks
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.units import Unit
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb import replica_set
 
-TIMERS = {"platform-backup-prune.timer": "active", "platform-backup@redis.timer": "active"}
+NOW = 10**6
+TIMERS = {"platform-backup-prune.timer": Unit("active"), "platform-backup@redis.timer": Unit("active")}
 
 
 @pytest.mark.parametrize(
@@ -21,19 +23,26 @@ def test_a_full_disk(size, free, inodes, free_inodes, left):
 
 
 @pytest.mark.parametrize(
-    ("state", "units", "said"),
+    ("store", "units", "is_acting", "said"),
     [
-        ({}, {}, ""),
-        ({"success": 1}, {}, ""),
-        ({"problem": "GONE: s3"}, {}, "fails: GONE: s3. There is none yet."),
-        ({"success": 1}, {"platform-backup@redis.service": "failed"}, "fails: see"),
-        ({"success": 1}, {"platform-backup@redis.timer": "inactive"}, "are stopped. The last one is of 1970"),
-        ({"prune_problem": "FORGED"}, {"platform-backup-prune.service": "failed"}, "FORGED"),
-        ({}, {"platform-backup-prune.timer": "inactive"}, "not pruned"),
+        ({}, {}, True, ""),
+        ({"problem": "GONE: s3", "reaches": 0}, {}, True, "fails: GONE: s3. There is none yet."),
+        ({}, {"platform-backup@redis.service": Unit("failed", ended=NOW)}, True, "fails: see"),
+        ({}, {"platform-backup@redis.timer": Unit()}, True, "are stopped. The last one is of 1970"),
+        ({"prune_problem": "FORGED"}, {"platform-backup-prune.service": Unit("failed")}, True, "FORGED"),
+        ({}, {"platform-backup-prune.timer": Unit()}, False, "not pruned"),
+        # A standby has only the results of its last takeover.
+        ({"problem": "GONE: s3", "reaches": 1, "drill_problem": "wrong"}, {}, False, ""),
+        # A restore has ended the drill.
+        ({}, {"platform-backup-drill.service": Unit("failed", "signal", ended=NOW)}, True, ""),
+        # A daily backup that takes two hours, and a frequent one that does.
+        ({"reaches": NOW - 93600, "due": NOW - 7200, "seconds": 7200}, {}, True, ""),
+        ({"reaches": NOW - 7500, "due": NOW - 7200, "seconds": 7200}, {}, True, "is overdue"),
     ],
 )
-def test_backups(state, units, said):
-    found = conditions.backup_faults({"redis": state}, TIMERS | units, fetches=True)
+def test_backups(store, units, is_acting, said):
+    stores = [backup_health.Store("redis", **{"reaches": NOW, **store})]
+    found = [text for _kind, text in backup_health.evaluate(stores, TIMERS | units, is_acting, NOW)]
     assert len(found) == bool(said) and said in "".join(found)
 
 

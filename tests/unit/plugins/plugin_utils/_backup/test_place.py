@@ -39,6 +39,6 @@ def test_what_one_host_would_take_with_it(backup, repositories, with_volumes, na
 @pytest.mark.parametrize("has_data", [True, False])
 def test_the_status_warns_and_stays_healthy(has_data):
     hosts = {"a1": {"shop": {"has_data": has_data}}}
-    report = status_report(hosts, {}, {}, catalog=catalog(["a1"]), backup_problems=["Backup of redis: GONE"])
-    assert report["ok"] and "Backup of redis: GONE" in report["text"]
+    report = status_report(hosts, {}, {}, catalog=catalog(["a1"]))
+    assert report["ok"]
     assert ("The only backup of shop" in report["text"]) == has_data
