@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.19.0"
+requires_ansible: ">=2.19.0,<2.23"
 action_groups:
   # The options that all gates share can be given once, by module_defaults of group/novacorrente.platform.gates.
   gates:

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Prepares this clone for deployments: Ansible and `corrente`, the vault's password, and .cache/env.
-# It needs Python 3.11 or newer, Git and SSH, and no root. It can be interrupted and repeated.
+# It needs Python 3.11 to 3.15, Git and SSH, and no root. It can be interrupted and repeated.
 set -eu
 if [ $# -gt 0 ]; then
   echo "Usage: tools/install.sh. It takes no arguments, and prepares this clone for deployments." >&2

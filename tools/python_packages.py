@@ -25,6 +25,7 @@ PIP_FOLDER = "f3/6e/1736e5b4ae2b778ef2f81c47d797de9f891d4d8acb047a24ca37a60294dd
 PIP_URL = f"https://files.pythonhosted.org/packages/{PIP_FOLDER}/pip-26.2.1-py3-none-any.whl"
 PIP_SHA256 = "71138adf1f4ca900cdb7d289c21b7494329f2332b6d85f0e1c42108c0384ed3e"
 UV_SETTINGS = {"UV_SYSTEM_CERTS": "1", "UV_LINK_MODE": "hardlink", "UV_NO_PROGRESS": "1", "UV_HTTP_TIMEOUT": "120"}
+IS_ACCEPTED = "import sys; print((3, 11) <= sys.version_info[:2] <= (3, 15))"
 
 
 class Failure(Exception):
@@ -99,7 +100,7 @@ def install(purpose: str) -> None:
     uv = install_uv()
     stamp.unlink(missing_ok=True)
     # An interrupted installation may have left half a package.
-    if not is_usable or output_of(python, "-c", "import sys; print(sys.version_info >= (3, 11))") != "True\n":
+    if not is_usable or output_of(python, "-c", IS_ACCEPTED) != "True\n":
         shutil.rmtree(venv.resolve(), ignore_errors=True)
         run(uv, "venv", "--quiet", "--no-project", "--python", os.path.realpath(sys.executable), venv.resolve())
     place.write_text(f"{venv.resolve()}\n")

@@ -26,6 +26,7 @@ jobs:
           - {core: "2.19", python: "3.11"}
           - {core: "2.21", python: "3.12"}
           - {core: "2.21", python: "3.13"}
+          - {core: "2.22", python: "3.15"}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
@@ -136,7 +137,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
         with:
-          python-version: "3.13"
+          python-version: "3.15"
       - name: Install the command
         run: pipx install --python "$(command -v python)" .
       - name: Write a project and validate it

@@ -15,7 +15,7 @@ import typing as t
 
 import click
 
-from corrente import installation, json_failure
+from corrente import installation, json_failure, python_version
 from corrente.errors import SIGNALLED, Failure, cause_of
 from corrente.project import common_options, find_root
 from corrente.text import inert
@@ -111,6 +111,8 @@ def end_by_signal(number: int, _frame: object) -> t.NoReturn:
 def prepare() -> None:
     """It runs before the options are read."""
     try:
+        if refusal := python_version.refusal(sys.version_info[:2]):
+            raise Failure(refusal)
         try:
             installation.prepare(find_root())
         except configparser.ParsingError as error:

@@ -59,16 +59,10 @@ def lines_of(message: t.Any) -> list[str]:
     return lines
 
 
-def causes_of(result: t.Mapping[str, t.Any], step: str, delegates: t.Sequence[str]) -> list[str]:
-    """The lines that say why a task failed. A loop has them by item, and a command in its output.
-
-    ``delegates`` has the host that the task, or each failed item, was delegated to.
-    """
-    items = [item for item in result.get("results") or () if isinstance(item, t.Mapping) and (item.get("failed") or item.get("unreachable"))]
-    if items:
-        return [line for place, item in enumerate(items) for line in causes_of(item, step, delegates[place:])]
+def causes_of(result: t.Mapping[str, t.Any], step: str, delegate: str) -> list[str]:
+    """Returns the lines that say why a task, or one item of a loop, has failed. A command has them in its output."""
     if "censored" in result or failed_commands.lacks_cause(result):
-        return lines_of(failed_commands.explained(failed_commands.step_named(step), result, "".join(delegates[:1])))
+        return lines_of(failed_commands.explained(failed_commands.step_named(step), result, delegate))
     return [*lines_of(result.get("msg") or "No reason is known."), *failed_commands.last_lines(result.get("stderr"))]
 
 
@@ -100,8 +94,8 @@ class CallbackModule(Default):
         for name in SILENT if self.brief else ():
             setattr(self, name, lambda *_args, **_kwargs: None)
         self.failures: list[str] = []
-        # By host and task, where the failed items have run. The loop's result does not tell.
-        self.delegates: dict[tuple[str, str], list[str]] = {}
+        # By host and task, why items have failed. The loop's result tells neither which have, nor where they ran.
+        self.item_causes: dict[tuple[str, str], list[str]] = {}
         if self.brief and COMMAND in os.environ and not context.CLIARGS.get("check"):
             short_output.turn_on()
             for name in ("v2_playbook_on_task_start", "v2_playbook_on_handler_task_start"):
@@ -134,7 +128,8 @@ class CallbackModule(Default):
 
     def v2_runner_item_on_failed(self, result: t.Any) -> None:
         if self.brief:
-            self.delegates.setdefault((result.host.name, result.task._uuid), []).append(result.task.delegate_to or "")
+            causes = causes_of(result.result, result.task.name, result.task.delegate_to or "")
+            self.item_causes.setdefault((result.host.name, result.task._uuid), []).extend(causes)
         else:
             super().v2_runner_item_on_failed(result)
 
@@ -152,8 +147,8 @@ class CallbackModule(Default):
             super().v2_runner_on_unreachable(result)
 
     def failure(self, word: str, result: t.Any) -> None:
-        delegates = self.delegates.pop((result.host.name, result.task._uuid), [result.task.delegate_to or ""])
-        first, *others = causes_of(result.result, result.task.name, delegates)
+        of_items = self.item_causes.pop((result.host.name, result.task._uuid), [])
+        first, *others = of_items or causes_of(result.result, result.task.name, result.task.delegate_to or "")
         details = [line for line in dict.fromkeys(others) if ("detail", line) not in self.said]
         self.said.update(("detail", line) for line in details)
         lines = [f"{word}: {result.host.name}: {first}", *(f"    {line}" for line in details)]

@@ -96,13 +96,12 @@ refused:
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.mail import reason_of, send
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "host": {"type": "str", "required": True},
             "port": {"type": "int", "default": 587},

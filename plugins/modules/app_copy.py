@@ -49,7 +49,7 @@ import json
 import os
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 
 PROGRAM = "/usr/local/sbin/platform-copy"
 MAKES_COPY = ("test", "up", "beside")
@@ -57,7 +57,7 @@ MAKES_COPY = ("test", "up", "beside")
 
 def main() -> t.NoReturn:
     arguments = {"do": {"type": "str", "required": True}, "request": {"type": "str", "no_log": True}}
-    module = AnsibleModule(argument_spec=arguments, supports_check_mode=True)
+    module = MaskingModule(argument_spec=arguments, supports_check_mode=True)
     if not os.path.exists(PROGRAM):
         module.fail_json(msg="The backup host cannot run copies yet. Run playbooks/backup_host.yml.")
     command = [PROGRAM, "request"]

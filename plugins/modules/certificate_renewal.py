@@ -86,6 +86,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Leaf, Series, stored_series
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_renewal import Renewal, Report, claim, save_series, state_path
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import RenewalError, read_json, write_json
 
@@ -144,7 +145,7 @@ def answer(report: Report) -> dict[str, t.Any]:
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "root": {"type": "path", "default": "/srv/platform"},
             "order": {"type": "bool", "default": False},

@@ -91,6 +91,7 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import secrets_below
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import LABEL_RELEASE, LABEL_SERVICE, PROXY
@@ -173,7 +174,7 @@ class Collector:
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "tier": {"type": "str", "required": True},
             "root": {"type": "path", "default": "/srv/platform"},

@@ -172,8 +172,7 @@ reactions:
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
 )
@@ -223,7 +222,7 @@ def main() -> t.NoReturn:
         },
     }
     before = {"type": "list", "elements": "dict", "default": []}
-    module = AnsibleModule(argument_spec={**tree, "before": {**before, "options": tree}}, supports_check_mode=True)
+    module = MaskingModule(argument_spec={**tree, "before": {**before, "options": tree}}, supports_check_mode=True)
     try:
         result = write_trees(module)
     except (TreeError, OSError) as exc:

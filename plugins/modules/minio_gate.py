@@ -193,8 +193,9 @@ history:
     - {elapsed: 4.2, reasons: []}
 """
 
-from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+from ansible.module_utils.basic import missing_required_lib
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._minio import fetch
@@ -202,7 +203,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._minio impor
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             **gate.OPTIONS,
             "members": gate.MEMBERS,

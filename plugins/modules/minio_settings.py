@@ -214,13 +214,12 @@ actions:
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._minio.configure import configure
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "endpoints": {"type": "list", "elements": "str", "required": True},
             "ca_certificate": {"type": "str"},

@@ -298,8 +298,7 @@ verdict:
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._mongodb.configure import configure
 
 
@@ -312,7 +311,7 @@ def main() -> t.NoReturn:
         "default": [],
         "options": {"role": name, "db": {"type": "str", "default": "admin"}},
     }
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "set_name": name,
             "ca_file": {"type": "path", "required": True},

@@ -270,9 +270,10 @@ history:
 import functools
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+from ansible.module_utils.basic import missing_required_lib
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https, web
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import applier_gate, cluster_gate, fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import gate as neo4j
@@ -328,7 +329,7 @@ def community_fetcher(params: t.Mapping[str, t.Any]) -> fetch.CommunityFetcher:
 
 def main() -> t.NoReturn:
     text = {"type": "str", "default": ""}
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             **gate.OPTIONS,
             "interval": {"type": "float", "default": 3.0},

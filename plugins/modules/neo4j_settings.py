@@ -187,8 +187,7 @@ actions:
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.configure import configure
 
 
@@ -199,7 +198,7 @@ def main() -> t.NoReturn:
         "properties": {"type": "list", "elements": "str", "default": []},
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     }
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "members": {"type": "list", "elements": "str", "required": True},
             "edition": {"type": "str", "choices": ["community", "enterprise"], "default": "community"},

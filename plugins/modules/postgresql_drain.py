@@ -87,14 +87,13 @@ connections_left:
 """
 
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, ClusterError, cluster_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.drain import drain, tell_router
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "cluster": OPTION,
             "member": {"type": "str", "required": True},

@@ -100,8 +100,8 @@ history:
   elements: dict
 """
 
-from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import gate as postgresql
@@ -109,7 +109,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             **gate.OPTIONS,
             "cluster": OPTION,

@@ -112,8 +112,7 @@ changes:
 
 import time
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate, outdated
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import settings as accounts
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import (
@@ -134,7 +133,7 @@ def main() -> None:
         "extensions": {"type": "list", "elements": "str", "default": []},
         "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
     }
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "cluster": OPTION,
             "config": {"type": "dict", "required": True},

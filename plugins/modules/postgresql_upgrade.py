@@ -102,6 +102,7 @@ import signal
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import fetch, gate, upgrade_checks, upgrade_databases
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.cluster import OPTION, ClusterError, cluster_of, wait_until
@@ -187,7 +188,7 @@ class Upgrade:
 
 def main() -> None:
     steps = {"check": Upgrade.check, "switch": Upgrade.switch, "update": Upgrade.update, "clean": Upgrade.clean}
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "cluster": OPTION,
             "step": {"type": "str", "choices": list(steps), "required": True},

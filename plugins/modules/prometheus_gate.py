@@ -235,9 +235,8 @@ history:
 import functools
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, https, web
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import prometheus
 
@@ -294,7 +293,7 @@ def fetcher_of(params: t.Mapping[str, t.Any], limits: prometheus.Limits) -> prom
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             **gate.OPTIONS,
             "url": {"type": "str", "required": True},

@@ -264,8 +264,9 @@ history:
 
 import os
 
-from ansible.module_utils.basic import AnsibleModule, missing_required_lib
+from ansible.module_utils.basic import missing_required_lib
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import contract
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
@@ -276,7 +277,7 @@ MASTER = {"name": {"type": "str", "required": True}, "members": gate.MEMBERS, "p
 
 
 def main() -> None:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             **gate.OPTIONS,
             "masters": {"type": "list", "elements": "dict", "required": True, "options": MASTER},

@@ -119,13 +119,12 @@ pushed:
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.registry import RegistryError, RegistryImages
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "registry": {"type": "str", "required": True},
             "username": {"type": "str", "required": True},

@@ -436,9 +436,8 @@ pulled:
 
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
     TreeError,
 )
@@ -451,7 +450,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "state": {"type": "str", "choices": ["staged", "active", "retired", "stopped", "reverted", "proven", "reported", "removed"], "default": "staged"},
             "tier": {"type": "str", "required": True},

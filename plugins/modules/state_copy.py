@@ -63,9 +63,8 @@ import hashlib
 import os
 import typing as t
 
-from ansible.module_utils.basic import AnsibleModule
-
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.reports import remove_old_runs
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 
@@ -95,7 +94,7 @@ def store_reports(folder: str, files: dict[str, str]) -> None:
 
 
 def main() -> t.NoReturn:
-    module = AnsibleModule(
+    module = MaskingModule(
         argument_spec={
             "root": {"type": "path", "default": "/srv/platform"},
             "content": {"type": "str"},

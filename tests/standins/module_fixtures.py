@@ -36,6 +36,9 @@ def run_module() -> t.Callable[..., dict[str, t.Any]]:
         output = io.StringIO()
         with patch_module_args(params), contextlib.redirect_stdout(output), pytest.raises(SystemExit) as ended:
             module.main()
-        return {**json.loads(output.getvalue()), "rc": ended.value.code}
+        result = json.loads(output.getvalue())
+        # With this, ansible-core 2.22 tells the controller what to mask. Ansible and our sessions both remove it.
+        result.pop("_ansible_new_secrets", None)
+        return {**result, "rc": ended.value.code}
 
     return run

@@ -50,11 +50,16 @@ def in_rescue(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
     """
     result, task = dict(variables["ansible_failed_result"]), variables.get("ansible_failed_task") or {}
 
+    # From ansible-core 2.21 only the task tells of no_log and delegate_to. In a loop, they are still templates.
+    may_be_secret = bool(task.get("no_log"))
+    delegate = "" if "{{" in (task.get("delegate_to") or "") else task.get("delegate_to") or ""
+
     def with_cause(answer: Result) -> dict[str, t.Any]:
         if not lacks_cause(answer):
             return dict(answer)
-        is_hidden = answer.get("_ansible_no_log") or result.get("_ansible_no_log") or task.get("no_log") is True
-        return {**answer, "msg": explained(step_named(task.get("name", "")), {**answer, "_ansible_no_log": is_hidden})}
+        is_hidden = answer.get("_ansible_no_log", may_be_secret) or result.get("_ansible_no_log")
+        hidden = {"_ansible_no_log": is_hidden or task.get("no_log") is True}
+        return {**answer, "msg": explained(step_named(task.get("name", "")), {**answer, **hidden}, delegate)}
 
     if result.get("results"):
         result["results"] = list(map(with_cause, result["results"]))

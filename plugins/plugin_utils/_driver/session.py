@@ -164,7 +164,9 @@ class Session:
             answer = self.ask({**request, "archive": module_cache.archive()})
         if "module_cache" in answer:
             return {**answer, "failed": True, "msg": f"The host cannot keep the modules: {answer['module_cache']}"}
+        # Both have the module's secrets: the second one from ansible-core 2.22.
         answer.pop("invocation", None)
+        answer.pop("_ansible_new_secrets", None)
         return answer
 
     def preload(self, *names: str) -> None:

@@ -47,6 +47,11 @@ def test_each_module_has_a_process_of_its_own(opened, tmp_path):
     assert "Unsupported parameters" in opened.module("journal", {"other": 1})["msg"]
 
 
+def test_an_answer_has_no_secret_of_its_call(opened):
+    answer = opened.module("app_copy", {"do": "hunter2-secret", "request": "hunter2-secret", "hunter2-secret": 1})
+    assert "Unsupported parameters" in answer["msg"] and "hunter2" not in str(answer), answer
+
+
 def test_a_process_that_dies_fails_only_its_call(opened):
     died = opened.command("kill -9 $PPID")
     assert died["failed"] and "without an answer" in died["msg"] and "lost" not in died

@@ -7,6 +7,7 @@ import os
 import re
 
 import pexpect
+from ansible.release import __version__ as ansible_version
 from plays import HERE, REPOSITORY, run_playbook, write_files
 
 ROW = "tier    member    " + "state  " * 30
@@ -79,6 +80,7 @@ def test_a_failed_command_is_named_with_its_host_and_the_end_of_its_output(tmp_p
     failing = [
         {"name": "Hold it", "shell": "seq 30; echo password=hunter2; exit 3", "delegate_to": "{{ item }}", "loop": ["b"]},
         {"name": "Load {{ 'it' }}", "shell": "echo progress; echo no space >&2; exit 4"},
+        {"name": "Ask it", "shell": "echo refused; exit 6", "delegate_to": "{{ 'b' }}", "no_log": "{{ 1 < 0 }}"},
         {"name": "Be silent", "command": "false"},
         {"name": "Log in", "shell": "echo hunter2; exit 5", "no_log": True},
         {"name": "Log all in", "shell": "echo hunter2; exit 5", "no_log": "{{ item > 0 }}", "loop": [1]},
@@ -90,7 +92,10 @@ def test_a_failed_command_is_named_with_its_host_and_the_end_of_its_output(tmp_p
     write_files(tmp_path, {"hosts.json": {"all": {"hosts": {"a": HERE, "b": HERE}}}, "play.yml": [play]})
     shown = run_playbook(tmp_path, tmp_path / "play.yml")[1]
     for start, indent in (("failed: a: ", "    "), ("cause: ", "")):
-        assert f"{start}The step `Hold it` has failed on b with exit status 3:\n{indent}22\n" in shown, shown
+        # From ansible-core 2.21, a rescue does not learn where an item has run.
+        where = " on b" if indent or ansible_version.startswith(("2.19.", "2.20.")) else ""
+        assert f"{start}The step `Hold it` has failed{where} with exit status 3:\n{indent}22\n" in shown, shown
+        assert f"{start}The step `Ask it` has failed on b with exit status 6:\n{indent}refused\n" in shown, shown
         assert f"{indent}30\n{indent}password=<secret>\n" in shown
         assert f"{start}The step `Load it` has failed with exit status 4:\n{indent}no space\n" in shown
         assert f"{start}The step `Be silent` has failed with exit status 1, and has printed nothing." in shown
