@@ -37,7 +37,7 @@ from ..backup_base.drivers import names_in
 from ..backup_base.order import TOLERANCE
 from ..backup_base.settings import Failure, Json, read, secret_file, size, write
 from ..backup_base.space import guarded
-from . import copying
+from . import copying, indexes
 from .copying import RAW
 from .files import documents, position
 from .restore import SYSTEM, revive
@@ -535,7 +535,7 @@ def dry_run(scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, re
         server.admin.command("createUser", DRILL_USER, pwd=revived.password, roles=["root"])
         target = copying.Target(administrator, uri, revived.password, home / "login.yml", scratch.network, {})
         chosen = copying.select(server, "")
-        needed = copying.measure(server, chosen)
+        needed, wanted = copying.measure(server, chosen), indexes.listing(server, chosen)
         copying.make_room(home, needed.data)
         copying.export(config["image"], home, server, revived, chosen)
         copying.drop_staged(administrator)
@@ -543,4 +543,6 @@ def dry_run(scratch: Scratch, config: Json, ca_file: str, home: pathlib.Path, re
         copying.load(config["image"], home, target, chosen, "collection")
         copying.load(config["image"], home, target, chosen, "timeseries")
         copying.exchange(administrator, chosen)
+        if different := indexes.differences(wanted, indexes.listing(server, chosen)):
+            raise Failure("WRONG", f"The copy's indexes differ from the backup's: {'; '.join(different)}.")
     return lack_of_space(config, ca_file, needed.disk)

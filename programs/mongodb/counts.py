@@ -44,16 +44,6 @@ class Changes:
             self.replaced |= {f"{database}.{command[verb]}" for verb in ("drop", "convertToCapped") if verb in command}
 
 
-def changes(entries: t.Iterable[t.Mapping[str, t.Any]], moment: float | None, ordinal: int = 0) -> Changes:
-    """Of the entries before `moment` (seconds since the epoch), and before that ordinal within its second."""
-    found = Changes()
-    for entry in entries:
-        if moment is not None and (entry["ts"].time, entry["ts"].inc) >= (int(moment), ordinal):
-            break
-        found.add(entry)
-    return found
-
-
 def described(base: pathlib.Path, path: str) -> tuple[str, Json]:
     """database.collection of a dump's file, and the collection's options. The file's name is escaped, and cut where it is long."""
     database, _separator, file = path.partition("/")

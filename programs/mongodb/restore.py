@@ -1,12 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MongoDB: a throw-away server loads a dump and replays the oplog, and its documents are counted."""
+"""MongoDB: a throw-away server loads a dump and replays the oplog, its indexes are built, and its documents counted."""
 
 from __future__ import annotations
 
 import contextlib
 import json
 import pathlib
-import re
 import shutil
 import typing as t
 
@@ -17,8 +16,9 @@ from ..backup_base import ledger
 from ..backup_base.containers import Revived, Scratch, client, wait
 from ..backup_base.resources import demand_engine_space
 from ..backup_base.settings import Failure, Json, secret_file, size, write
-from . import copying, counts
+from . import copying, counts, indexes
 from . import replay as mongodb_replay
+from .catalog import Catalog
 from .copying import RAW, STAGING, UNCHECKED
 from .files import documents, position
 
@@ -78,23 +78,33 @@ def start_server(scratch: Scratch, config: Json) -> tuple[str, pymongo.MongoClie
     return uri, server
 
 
+def read_replay(
+    home: pathlib.Path,
+    base: Json,
+    moment: float | None,
+    ordinal: int,
+) -> tuple[counts.Changes, Catalog, bool]:
+    """Returns what the replay does to documents, the catalog at its end, and whether a command needs a correction."""
+    changes, catalog, needs_rewrite = counts.Changes(), Catalog(), False
+    catalog.read_dump(home / base["name"])
+    with open(home / "replay.bson", "rb") as replay:
+        logged = bson.decode_file_iter(replay, RAW)
+        for entry in mongodb_replay.before(logged, moment, ordinal):
+            changes.add(entry)
+            catalog.add(entry)
+            needs_rewrite |= bool(mongodb_replay.correction(entry))
+    return changes, catalog, needs_rewrite
+
+
 def skip_documents(home: pathlib.Path, base: Json, changes: counts.Changes, damaged: t.Iterable[str]) -> set[str]:
-    """Empty damaged collections, and those of an unfinished restore, in the dump and the replay. Returns their names."""
+    """Empty damaged collections, and those of an unfinished restore, in the dump. Returns their names."""
     folder = home / base["name"]
     files = {counts.described(folder, file)[0]: file for file in base["counts"]}
     staged = {name for name in (*files, *changes.inserted) if name.partition(".")[2].startswith(STAGING)}
     skipped = (staged - changes.renamed) | set(damaged)
     for name in skipped & files.keys():
         write(folder / f"{files[name]}.bson", "")
-    if skipped:
-        mongodb_replay.leave_out(home / "replay.bson", skipped)
     return skipped
-
-
-def drop_displaced(server: copying.Client, dumped: t.Container[str]) -> None:
-    """Removes the collections that a rename has replaced. The oplog has other UUIDs, so a replay only moves them."""
-    displaced = [part for part in copying.parts_of(server) if re.fullmatch(r"tmp\w{5}\.rename", part.name)]
-    copying.drop(server, [part for part in displaced if part.namespace not in dumped])
 
 
 def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, moment: float | None) -> Revived:
@@ -112,12 +122,13 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     demand_engine_space(size(folder), "The throw-away MongoDB")
     write_replay(home, base, slices)
     (folder / "oplog.bson").unlink()  # mongorestore takes one of them only
-    with open(home / "replay.bson", "rb") as replay:
-        logged = bson.decode_file_iter(replay, RAW)
-        changes = counts.changes(logged, moment, ordinal)
+    changes, catalog, needs_rewrite = read_replay(home, base, moment, ordinal)
     skipped = skip_documents(home, base, changes, unreadable)
+    if skipped or needs_rewrite:
+        mongodb_replay.rewrite(home / "replay.bson", skipped)
     limit = [f"--oplogLimit={int(moment)}:{ordinal}"] if moment is not None else []
     command = ["mongorestore", "--config=/secret.yml", f"--dir=/set/{base['name']}", "--oplogReplay", "--oplogFile=/set/replay.bson", *limit, UNCHECKED]
+    command.append("--noIndexRestore")
     # Beside the data: a drill's service may write nowhere else.
     with secret_file(home.with_name("mongorestore.yml"), json.dumps({"uri": uri, "password": scratch.password})) as secret:
         client("mongorestore", config["image"], command, {str(home): "/set", str(secret): "/secret.yml:ro"}, scratch.network)
@@ -125,12 +136,14 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, m
     bounds = counts.expected(folder, base["counts"], changes)
     bounds = {name: span for name, span in bounds.items() if name not in skipped}
     wrong = counts.miscounted(bounds, lambda database, collection: server[database][collection].count_documents({}))
-    damaged = {counts.visible(name): why for name, why in {**wrong, **unreadable}.items()}
+    unindexed = indexes.build(server, catalog)
+    damaged = {counts.visible(name): why for name, why in {**unindexed, **wrong, **unreadable}.items()}
     # Even if the damage is accepted, an emptied collection must not replace a live one.
     emptied = set(map(counts.visible, unreadable))
     copying.drop(server, [part for part in copying.parts_of(server) if part.namespace in emptied])
     copying.drop_staged(server)
-    drop_displaced(server, bounds)
+    # At that moment, a $out or a rename between databases was under way.
+    copying.drop(server, [part for part in copying.parts_of(server) if part.options.get("temp")])
     moved = [why for name, why in unreadable.items() if name in changes.renamed]
     entries = [entry["entry"] for entry in server[ledger.DATABASE][ledger.COLLECTION].find()]
     return Revived(uri, moved, entries, scratch.password, damaged=damaged, repaired=tuple(unused))

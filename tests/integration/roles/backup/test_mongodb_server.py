@@ -143,6 +143,49 @@ def test_a_collection_that_was_replaced_leaves_no_stray_one_in_a_later_restore(h
     assert (shop.list_collection_names(), host.server.read()) == (["orders"], {"orders": "new"})
 
 
+def change_the_catalog(shop):
+    """Renames and $out, with changes of indexes before and after them."""
+    shop.users_new.rename("users", dropTarget=True)
+    shop.command("collMod", "users", index={"name": "at_1", "expireAfterSeconds": 172800, "hidden": True})
+    shop.users.drop_index("gone_1")
+    shop.users.create_index("later", collation={"locale": "simple"})
+    # The old name is used again, for documents that its former index would refuse.
+    shop.users_new.insert_many([{"email": "same"}, {"email": "same"}])
+    shop.rules.rename("laws")
+    shop.laws.aggregate([{"$project": {"rank": 1}}, {"$out": "report"}])
+    shop.client.admin.command("renameCollection", "other.guests", to="shop.guests")
+    shop.series.drop_index("value_1")
+    shop.series.create_index([("more", -1)])
+    series = {"db": "shop", "coll": "a*b", "timeseries": {"timeField": "at"}}
+    shop.laws.aggregate([{"$project": {"at": 1}}, {"$out": series}])
+    with shop.client.start_session() as session, session.start_transaction():
+        shop.in_transaction.create_index("key", unique=True, session=session)
+
+
+def test_a_restore_has_the_indexes_and_collections_of_its_moment(host):
+    shop = host.server.client.shop
+    options_and_indexes(shop)
+    shop.create_collection("a*b", timeseries={"timeField": "at"}).create_index("at")
+    shop.create_collection("series", timeseries={"timeField": "at", "metaField": "of"}).create_index("value")
+    shop.create_collection("users_new", collation={"locale": "pt"})
+    for collection in (shop.users_new, shop.client.other.guests):
+        collection.insert_one({"email": "ana@example.org"})
+        collection.create_index("email", unique=True)
+    shop.users_new.create_index("at", expireAfterSeconds=86400)
+    shop.users_new.create_index("gone")
+    shop.users.create_index("old")
+    shop.report.create_index("rank", unique=True)
+    host.back_up()
+    change_the_catalog(shop)
+    wanted, moment = content(host.server), next_second()
+    shop.users.drop_index("email_1")
+    shop.users.insert_one({"email": "ana@example.org"})
+    host.restore(f"--to={moment}")
+    found = content(host.server)
+    assert {name: sorted(each[1]) for name, each in found.items()} == {n: sorted(e[1]) for n, e in wanted.items()}
+    assert found == wanted and not host.server.client.other.list_collection_names()
+
+
 def test_a_recovery_has_the_result_of_a_restore_or_says_that_it_lacks_it(host):
     host.server.write("orders", "good")
     moment = host.back_up()

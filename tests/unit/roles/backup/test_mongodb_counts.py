@@ -9,8 +9,16 @@ from bson.raw_bson import RawBSONDocument
 from bson.timestamp import Timestamp
 
 from ansible_collections.novacorrente.platform.programs.mongodb import counts as mongodb_counts
+from ansible_collections.novacorrente.platform.programs.mongodb.replay import before
 
 INSERT, DELETE = {"op": "i", "ns": "a.b"}, {"op": "d", "ns": "a.b"}
+
+
+def changes(entries, moment):
+    found = mongodb_counts.Changes()
+    for entry in before(entries, moment):
+        found.add(entry)
+    return found
 
 
 def command(**words):
@@ -33,14 +41,14 @@ def command(**words):
 )
 def test_the_replay_widens_the_number_of_the_dump(tmp_path, entries, moment, expected):
     logged = [RawBSONDocument(bson.encode({**entry, "ts": Timestamp(second, 1)})) for second, entry in enumerate(entries, 1)]
-    replay = mongodb_counts.changes(logged, moment)
+    replay = changes(logged, moment)
     assert mongodb_counts.expected(tmp_path, {"a/b": 3, "admin/system.users": 9}, replay) == ({"a.b": expected} if expected else {})
 
 
 def test_a_capped_collection_may_lose_documents_to_an_insert(tmp_path):
     (tmp_path / "a").mkdir()
     (tmp_path / "a/b.metadata.json").write_text('{"options": {"capped": true}}')
-    assert [mongodb_counts.expected(tmp_path, {"a/b": 3}, mongodb_counts.changes(log, None))["a.b"] for log in ([], [INSERT])] == [(3, 3), (0, 4)]
+    assert [mongodb_counts.expected(tmp_path, {"a/b": 3}, changes(log, None))["a.b"] for log in ([], [INSERT])] == [(3, 3), (0, 4)]
 
 
 def test_a_file_of_a_dump_has_the_name_of_its_collection(tmp_path):
