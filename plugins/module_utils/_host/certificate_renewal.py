@@ -28,7 +28,6 @@ from .public_certificates import (
     HOUR,
     PublicCertificates,
     Settings,
-    is_due,
     load_order,
     needed,
 )
@@ -106,7 +105,7 @@ class Renewal:
         if self.public and self.public.settings.directory:
             obtained, skipped = self.public.order_due(self.now, asked) if order else ([], {})
             self.report.renewed += obtained
-            self.report_public(self.public.settings, skipped)
+            self.report_public(self.public, skipped)
         Journal(self.root).claim()
         for series in stored_series():
             self.renew(series)
@@ -157,11 +156,11 @@ class Renewal:
             self.owed.remove(name)
             write_json(state_path("owed.json"), {"reload": sorted(self.owed)})
 
-    def report_public(self, settings: Settings, skipped: t.Mapping[str, str]) -> None:
-        for name in needed(settings.names):
+    def report_public(self, public: PublicCertificates, skipped: t.Mapping[str, str]) -> None:
+        for name in needed(public.settings.names):
             order = load_order(name)
             reason = skipped.get(name) or order.error
-            if not reason or not is_due(order, settings, self.now):
+            if not reason or not public.is_due(name, order, self.now):
                 continue
             if order.pem:
                 self.report.expiring[name] = order.expires

@@ -25,6 +25,7 @@ from .._base.https import Answer
 from .._base.inert import hide_secrets
 from .._base.public_names import outcome, resolve, resolve_ipv6, visit
 from .._base.tree import Owner, TreeFile, read_file, write_file
+from . import renewal_info
 from .certificate_users import RenewalError, read_json, run, write_json
 
 HOUR = 3600
@@ -32,6 +33,9 @@ DAY = 24 * HOUR
 CHALLENGES = ".well-known/acme-challenge"
 # Let's Encrypt allows five failed validations for a name in an hour.
 FAILURES_IN_AN_HOUR = 3
+SHORT_LIVED = 10 * DAY
+# No advice is asked for a younger certificate, so that a server's fault cannot cause an order at each check.
+YOUNG = 6 * HOUR
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,12 +79,17 @@ def needed(names: t.Sequence[str]) -> list[str]:
     return [name for name in names if not any(other != name and covers(other, name) for other in names)]
 
 
-def is_due(order: Order, settings: Settings, now: float) -> bool:
-    """A certificate that is short-lived compared with ``renew_days`` is renewed in its last third."""
+def is_due(order: Order, settings: Settings, now: float, advised: float | None = None) -> bool:
+    """Whether a certificate has to be ordered: at the time that its issuer has ``advised``, or else in its last third.
+
+    One for less than ten days is renewed at half its lifetime. ``renew_days`` counts if it is at most that half.
+    """
     if not order.pem or order.directory != settings.directory:
         return True
     lifetime, margin = order.expires - order.begins, settings.renew_days * DAY
-    return order.expires - now < (margin if margin <= lifetime / 2 else lifetime / 3)
+    if not 0 < margin <= lifetime / 2:
+        margin = lifetime / (2 if lifetime < SHORT_LIVED else 3)
+    return order.expires - now < margin or (advised is not None and advised <= now)
 
 
 def may_try(failures: t.Sequence[float], now: float, asked: bool) -> bool:
@@ -90,11 +99,16 @@ def may_try(failures: t.Sequence[float], now: float, asked: bool) -> bool:
     return asked or not failures or abs(now - failures[-1]) >= HOUR / 4 * 2 ** min(len(failures) - 1, 5)
 
 
-def validity(pem: str) -> tuple[float, float]:
+def described(pem: str, *options: str) -> str:
+    """Returns what `openssl x509` prints of a certificate."""
     with tempfile.NamedTemporaryFile("w", dir=certificate_series.STATE, encoding="ascii") as stream:
         stream.write(pem)
         stream.flush()
-        dates = dict(line.split("=") for line in run(["openssl", "x509", "-noout", "-dates", "-in", stream.name]).splitlines())
+        return run(["openssl", "x509", "-noout", *options, "-in", stream.name])
+
+
+def validity(pem: str) -> tuple[float, float]:
+    dates = dict(line.split("=") for line in described(pem, "-dates").splitlines())
     return ssl.cert_time_to_seconds(dates["notBefore"]), ssl.cert_time_to_seconds(dates["notAfter"])
 
 
@@ -108,6 +122,16 @@ def load_order(name: str) -> Order:
 
 def save_order(name: str, order: Order) -> None:
     write_json(order_path(name), dataclasses.asdict(order))
+
+
+def advice_path(name: str) -> str:
+    return f"{order_path(name)}.ari"
+
+
+def load_advice(name: str, order: Order) -> renewal_info.Advice:
+    """Returns what the issuer has said of the order's certificate. That of an earlier one does not count."""
+    advice = renewal_info.Advice(**read_json(advice_path(name)))
+    return advice if advice.expires == order.expires else renewal_info.Advice(order.expires)
 
 
 class PublicCertificates:
@@ -126,12 +150,30 @@ class PublicCertificates:
         """By name, the ACME server that has issued its certificate. Empty for a name that has none."""
         return {name: load_order(name).directory for name in self.settings.names}
 
+    def is_due(self, name: str, order: Order, now: float) -> bool:
+        return is_due(order, self.settings, now, load_advice(name, order).renew_at)
+
+    def ask_issuer(self, name: str, order: Order, now: float) -> None:
+        """Stores when the ACME server wants a certificate renewed, if it is time to ask again."""
+        settings, known = self.settings, load_advice(name, order)
+        # A clock that was ahead must not put the next request off.
+        if is_due(order, settings, now) or now < order.begins + YOUNG or 0 < known.ask_at - now <= renewal_info.LATEST:
+            return
+        with contextlib.suppress(RenewalError, ValueError, ssl.SSLError):
+            context = ssl.create_default_context(cadata=settings.trusted or None)
+            if not settings.validate_certs:
+                context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+            certificate = renewal_info.identifier(described(order.pem, "-serial", "-ext", "authorityKeyIdentifier"))
+            advice = renewal_info.asked(known, settings.directory, certificate, context, now)
+            write_json(advice_path(name), dataclasses.asdict(advice))
+
     def order_due(self, now: float, asked: bool) -> tuple[list[str], dict[str, str]]:
         """Returns the names that got a certificate, and why others were not ordered. A failure is stored with its name, and holds up no other."""
         obtained, skipped = [], {}
         for name in needed(self.settings.names):
             order = load_order(name)
-            if not is_due(order, self.settings, now) or not may_try(order.failures, now, asked):
+            self.ask_issuer(name, order, now)
+            if not self.is_due(name, order, now) or not may_try(order.failures, now, asked):
                 continue
             obstacle = self.obstacle(name)
             if obstacle:

@@ -16,7 +16,7 @@ tls_completed_phase: none
 tls_acme_directory: ""
 tls_acme_email: ""
 tls_acme_names: "{{ ([platform_domain] + __platform_route_hosts) | unique }}"
-tls_acme_renew_days: 30
+tls_acme_renew_days: 0
 tls_acme_terms_agreed: false
 tls_acme_validate_certs: true
 tls_acme_ca_path: ""

@@ -74,8 +74,11 @@ argument_specs:
           - A name must lead to the edge's port 80. A wildcard such as V(*.example.org) needs C(tls_acme_dns_provider) instead.
       tls_acme_renew_days: &acme_renew_days
         type: float
-        default: 30
-        description: A public certificate is renewed when it has fewer days left. If that is more than half of its lifetime, it is renewed in the last third.
+        default: 0
+        description:
+          - A public certificate is renewed when it has fewer days left, or earlier if its issuer advises that.
+          - With V(0), or more than half of its lifetime, it is renewed in the last third.
+          - One for less than ten days is renewed at half.
       tls_acme_terms_agreed: &acme_terms_agreed
         type: bool
         default: false

@@ -12,6 +12,7 @@ import sys
 import time
 
 import pytest
+import yaml
 from cryptography import x509
 
 from ansible_collections.novacorrente.platform.plugins.action.certificate_renewal import earlier_certificate
@@ -163,6 +164,9 @@ def test_short_lifetimes_give_a_bounded_reserve():
     assert len(Terms(0.004, 0.003, 730).schedule(0, 0, 3650 * DAY)) <= MOST
 
 
+DEFAULTS = pathlib.Path(public.__file__).parents[3] / "roles/tls/defaults/main.yml"
+
+
 def settings(**more):
     return public.Settings(**{"tier": "edge", "directory": "a", "names": [], "servers": [], "addresses": [], "renew_days": 30, "terms_agreed": True, **more})
 
@@ -173,6 +177,13 @@ def settings(**more):
 )
 def test_when_a_public_certificate_is_due(directory, lifetime, left, due):
     assert public.is_due(public.Order("pem", directory, (left - lifetime) * DAY, left * DAY), settings(), 0) is due
+
+
+@pytest.mark.parametrize(("lifetime", "margin"), [(90, 30), (64, 21.3), (45, 15), (6.5, 3.25)])
+def test_by_default_the_lifetime_decides_when_a_public_certificate_is_due(lifetime, margin):
+    default = settings(renew_days=yaml.safe_load(DEFAULTS.read_text())["tls_acme_renew_days"])
+    order = public.Order("pem", "a", -lifetime * DAY, 0)
+    assert [public.is_due(order, default, -left * DAY) for left in (margin + 0.1, margin - 0.1)] == [False, True]
 
 
 @pytest.mark.parametrize(
