@@ -56,7 +56,7 @@ jobs:
         run: grep -v -e 'not run' -e '^| all ' tests/output/test-all.md >> "$GITHUB_STEP_SUMMARY"
       - name: Keep the logs
         if: failure()
-        uses: actions/upload-artifact@330a01c490aca151604b8cf639adc76d48f6c5d4 # v5.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: logs-${{ matrix.part }}
           path: tests/output
