@@ -5,12 +5,14 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import kernels
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ARCHITECTURES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ssh
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import mongodb_version
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import first_login, machines
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import InitError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.machines import Facts
@@ -38,10 +40,11 @@ def check_fit(inventory: Inventory, login: Login, host: Facts) -> None:
     if wanted not in (None, ARCHITECTURES.get(host.machine)):
         raise InitError(f"{login.host} is {host.machine}. Accepted is {wanted}, as the project's images.")
     for member in inventory.groups.get("mongodb", [])[:1]:
-        version = str(inventory.value("mongodb_version", kernels.DEFAULT_MONGODB, member))
+        version = mongodb_version(functools.partial(inventory.value, host=member), kernels.DEFAULT_MONGODB)
         if kernel := machines.kernel_against(host, version):
             cause = f"{login.host} has kernel {kernel}, on which MongoDB {version} does not start (mongodb_version)."
-            raise InitError(f"{cause} Accepted is {kernels.ACCEPTED}.")
+            advice = kernels.image_advice(kernel, host.kernel_signature)
+            raise InitError(f"{cause} {advice or f'Accepted is {kernels.ACCEPTED}.'}")
 
 
 def add_sources(inventory: Inventory, hosts: t.Sequence[Facts], locks_images: bool) -> None:

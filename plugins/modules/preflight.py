@@ -64,7 +64,7 @@ options:
         type: str
         default: ""
   mongodb_version:
-    description: The series of MongoDB, which has to start on the host's kernel if O(tiers) has V(mongodb).
+    description: MongoDB's series or version, which has to start on the kernel if O(tiers) has V(mongodb).
     type: str
     default: "8.0"
     version_added: 0.5.0

@@ -23,7 +23,7 @@ def digest(content: bytes) -> str:
 
 
 def blobs_of(text: str) -> list[bytes]:
-    """The manifest, configuration and layer of an image whose one file has this text."""
+    """The manifest, configuration and layer of an image whose one file has this text. NAME=value is its variable."""
     stream = io.BytesIO()
     with tarfile.open(fileobj=stream, mode="w") as archive:
         entry = tarfile.TarInfo(FILE)
@@ -31,7 +31,8 @@ def blobs_of(text: str) -> list[bytes]:
         archive.addfile(entry, io.BytesIO(text.encode()))
     layer = gzip.compress(stream.getvalue(), mtime=0)
     rootfs = {"type": "layers", "diff_ids": [digest(stream.getvalue())]}
-    config = json.dumps({"architecture": "amd64", "os": "linux", "config": {"Cmd": ["serve"]}, "rootfs": rootfs}).encode()
+    settings = {"Cmd": ["serve"], **({"Env": [text]} if "=" in text else {})}
+    config = json.dumps({"architecture": "amd64", "os": "linux", "config": settings, "rootfs": rootfs}).encode()
     manifest = {"schemaVersion": 2, "config": described("config.v1+json", config), "layers": [described("layer.v1.tar+gzip", layer)]}
     return [json.dumps(manifest).encode(), config, layer]
 

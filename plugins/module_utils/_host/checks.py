@@ -329,17 +329,18 @@ def check_processor(architecture: str, flags: t.Container[str], tiers: t.Contain
     ]
 
 
-def check_kernel_release(running: str, installed: str, mongodb_version: str) -> list[Finding]:
+def check_kernel_release(running: str, installed: str, mongodb_version: str, signature: str = "") -> list[Finding]:
     """``installed`` is a newer kernel, if there is one. A warning, because the image may not be of that version."""
-    if kernels.breaks_mongodb(running, mongodb_version):
+    if kernels.breaks_mongodb(running, mongodb_version, signature):
         release, message = running, f"The kernel is {running}."
         fix = "Boot an accepted kernel. Or use MongoDB 7.0, if it has no data yet: docs/reference/versions.md."
-    elif kernels.breaks_mongodb(installed, mongodb_version):
+    elif kernels.breaks_mongodb(installed, mongodb_version, signature):
         release, message = installed, f"The next reboot starts kernel {installed}."
         fix = f"Remove it before the host reboots: apt-get remove linux-image-{installed}."
     else:
         return []
-    message += " MongoDB 8.0 and newer does not start on it, or crashes."
+    message += f" MongoDB {mongodb_version} does not start on it, or crashes."
+    fix = kernels.image_advice(release, signature) or fix
     return [finding("KERNEL_BREAKS_MONGODB", message, "kernel", release, kernels.ACCEPTED, fix, WARNING)]
 
 

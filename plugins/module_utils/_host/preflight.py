@@ -50,7 +50,7 @@ from .facts import (
     space_of,
     space_of_images,
 )
-from .kernels import DEFAULT_MONGODB, IMAGES, newer_kernel
+from .kernels import DEFAULT_MONGODB, IMAGES, SIGNATURE, newer_kernel
 
 
 @dataclasses.dataclass(frozen=True)
@@ -96,7 +96,7 @@ def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     findings += check_kernel(kernel)
     if "mongodb" in (wanted.tiers or ()):
         next_kernel = newer_kernel(machine.release, glob.glob(IMAGES))
-        findings += check_kernel_release(machine.release, next_kernel, wanted.mongodb_version)
+        findings += check_kernel_release(machine.release, next_kernel, wanted.mongodb_version, text_of(SIGNATURE))
     findings += check_firewalls(other_firewalls())
     findings += check_dry_run(installed(["python3-apt"])) if wanted.dry_run else []
     findings += check_address(wanted.address, addresses)

@@ -18,6 +18,7 @@ from ...module_utils._base.files import Json, read_json, replaced
 from ...module_utils._images.client import Repository
 from ...module_utils._images.errors import ImageError as ImageError  # pylint: disable=useless-import-alias
 from ...module_utils._images.layouts import Stored, digest_of, for_architecture
+from ...module_utils._release.model import server_version
 from .._base.images import Image, parse_image
 from .._base.registries import Access as Access  # pylint: disable=useless-import-alias
 from .._base.registries import at_registry
@@ -39,6 +40,8 @@ class ImageConfig:
     architectures: t.Sequence[str] = ()
     volumes: t.Sequence[str] = ()
     ports: t.Sequence[int] = ()
+    # Of the database in it, if its environment tells that.
+    server_version: str = ""
 
 
 def image_of(reference: str) -> Image:
@@ -65,7 +68,8 @@ def config_of(image: Image, digest: str, architectures: list[str], described: Js
     exposed = [port.removesuffix("/tcp") for port in config.get("ExposedPorts") or ()]
     ports = sorted(int(port) for port in exposed if port.isdecimal())
     program = config.get("Entrypoint") or [], config.get("Cmd") or []
-    return ImageConfig(reference_of(image, digest), *program, config.get("User") or "", architectures, volumes, ports)
+    user, version = config.get("User") or "", server_version(config.get("Env") or ())
+    return ImageConfig(reference_of(image, digest), *program, user, architectures, volumes, ports, version)
 
 
 def reference_of(image: Image, digest: str) -> str:
@@ -85,8 +89,10 @@ def read_config(image: Image, digest: str, read: t.Callable[[str, str], bytes]) 
 
 
 def description_file(reference: str) -> pathlib.Path:
+    """Its name changes with the fields of a description, so that none is read that lacks one."""
+    key = repr([reference, *(field.name for field in dataclasses.fields(ImageConfig))])
     cache = os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache")
-    return pathlib.Path(cache, "corrente", "images", f"{hashlib.sha256(reference.encode()).hexdigest()}.json")
+    return pathlib.Path(cache, "corrente", "images", f"{hashlib.sha256(key.encode()).hexdigest()}.json")
 
 
 def remembered(image: Image, digest: str) -> ImageConfig | None:

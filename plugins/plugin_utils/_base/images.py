@@ -67,3 +67,13 @@ def source_for(image: Image, registry_images: t.Any) -> t.Mapping[str, t.Any] | 
         if (image.digest and digest == image.digest) or (not image.digest and str(entry.get("tag", "latest")) == image.version):
             return entry
     return None
+
+
+def mongodb_version(value: t.Callable[[str, t.Any], t.Any], default: str) -> str:
+    """Returns the version of a member's MongoDB if the lock file has it, or else its series.
+
+    ``value`` returns a variable of the member, or its second argument.
+    """
+    series, image = str(value("mongodb_version", default)), value("platform_images", {}).get("mongodb")
+    locked = str(value("registry_locked", {}).get("mongodb", {}).get("version", ""))
+    return locked if locked.startswith(f"{series}.") and value("mongodb_image", image) == image else series

@@ -46,7 +46,9 @@ OWN_REGISTRY = '{{ lookup("novacorrente.platform.hosts", "registry") }}'
 HEADER = "# Written by the playbook novacorrente.platform.images. Commit it, and do not edit it.\n"
 # The keys of a locked image that are no input. Only a `build` and a dictionary have a tag and a content.
 # PostgreSQL's image has the extensions that were `added` to its source.
-RESULTS = ("digest", "tag", "content", "added")
+RESULTS = ("digest", "tag", "content", "added", "version")
+# These have the `version` of their server, since the platform treats some versions differently.
+VERSIONED = ("mongodb", "neo4j")
 Entry = t.Mapping[str, t.Any]
 Locked = t.Mapping[str, Entry]
 

@@ -23,7 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._images impo
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import TIMEOUT, Job
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.layouts import Stored
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect, inspect_source
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.registries import at_registry
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import builders, images
@@ -126,6 +126,19 @@ def digest_of(source: Source, inventory: str, base: str, destination: images.Des
         raise
     except ImageError as error:
         raise ImageError(f"The image {source.name} ({source.text}) is not available: {error}. The lock file is unchanged.") from None
+
+
+def version_entry(name: str, entry: images.Entry, inventory: str, access: Access) -> dict[str, str]:
+    """Returns the `version` for a locked image, if it needs one and tells it. Raises ImageError."""
+    if name not in images.VERSIONED:
+        return {}
+    digest = entry["digest"]
+    if images.is_local(entry["source"]):
+        layout = os.path.join(inventory, images.STORE, images.layout_name(name, digest))
+        config = inspect_source(image_of(f"{name}@{digest}"), access, f"oci:{layout}")
+    else:
+        config = inspect(dataclasses.replace(image_of(entry["source"]), digest=digest), access)
+    return {"version": config.server_version} if config.server_version else {}
 
 
 def remove_whole(directory: pathlib.Path) -> None:
@@ -233,6 +246,7 @@ def lock(
             source = as_tested(source, tested_store(inventory, name, revision["content"], destination))
         digest = digest_of(source, inventory, base, destination, access)
         entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}
+        entries[name] = {**entries[name], **version_entry(name, entries[name], inventory, access)}
     for name, extender in extending.items():
         entries[name] = extender.extended(entries[name], locked.get(name, {}))
     if not stores:

@@ -45,6 +45,7 @@ class Facts:
     gateways: t.Sequence[str] = ()
     kernel: str = ""
     kernel_images: t.Sequence[str] = ()
+    kernel_signature: str = ""
 
     @property
     def addresses(self) -> list[str]:
@@ -129,7 +130,7 @@ def entries_of(logins: t.Sequence[typed.Login], hosts: t.Sequence[Facts], vip: s
 def kernel_against(host: Facts, mongodb_version: str) -> str:
     """The kernel that the host runs or boots next, if that MongoDB does not start on it."""
     for kernel in (host.kernel, kernels.newer_kernel(host.kernel, host.kernel_images)):
-        if kernels.breaks_mongodb(kernel, mongodb_version):
+        if kernels.breaks_mongodb(kernel, mongodb_version, host.kernel_signature):
             return kernel
     return ""
 
@@ -148,7 +149,7 @@ def fitted_to_systems(answers: Answers, hosts: t.Sequence[Facts]) -> Answers:
     """A source that the user has named stays."""
     sources = backup_sources(hosts) if answers.with_backups else {}
     chooses_mongodb = "mongodb" in answers.services and "mongodb" not in answers.sources
-    if chooses_mongodb and any(kernel_against(host, kernels.DEFAULT_MONGODB) for host in hosts):
+    if chooses_mongodb and any(kernel_against(host, kernels.NEW_MONGODB) for host in hosts):
         sources["mongodb"] = OLDER_MONGODB_SOURCE
         answers = dataclasses.replace(answers, mongodb_version=kernels.OLDER_MONGODB)
     return dataclasses.replace(answers, sources={**sources, **answers.sources}, closes_root=may_close_root(hosts))

@@ -13,7 +13,8 @@ from .._apps.image import image_of
 from .._apps.load import Inventory
 from .._base.values import plain
 from .._project import images
-from .._project.locking import arguments_of, lock_images
+from .._project.images_fetch import version_entry
+from .._project.locking import access_in, arguments_of, lock_images
 from . import project_files
 from .entries import Entry
 from .offers import short
@@ -55,6 +56,7 @@ def prepared(entry: Entry, reference: str, inventory: Inventory) -> Update:
     elif entry.is_locked:
         source = reference if image_of(entry.followed).digest else reference.partition("@")[0]
         locked = {"source": source, "digest": image_of(reference).digest}
+        locked |= version_entry(entry.name, locked, str(inventory.value("inventory_dir", "")), access_in(inventory))
     named = images.variables_of({entry.name: locked} if locked else {}, destination_of(inventory))["platform_images"]
     return for_entry(Update(entry.name, [], entry.followed, reference, named.get(entry.name, reference), locked), entry)
 

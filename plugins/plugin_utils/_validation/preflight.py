@@ -15,6 +15,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.kernels import DEFAULT_MONGODB
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.takeover import Planned
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.images import mongodb_version
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.architecture import check_architecture
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -129,7 +130,7 @@ def wanted_of(variables: t.Mapping[str, t.Any], value: t.Callable[[str, t.Any], 
         "memory_limits": host["memory"],
         "engine": value("docker_engine", "auto"),
         "planned": planned_of(host, variables["group_names"], value),
-        **({"mongodb_version": str(value("mongodb_version", DEFAULT_MONGODB))} if "mongodb" in host["tiers"] else {}),
+        **({"mongodb_version": mongodb_version(value, DEFAULT_MONGODB)} if "mongodb" in host["tiers"] else {}),
         **({"closed_ports": host["edge"]["closed_ports"]} if "edge" in host else {}),
     }
 

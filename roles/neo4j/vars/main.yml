@@ -10,6 +10,10 @@ __neo4j_dump: "{{ neo4j_root }}/dump"
 # Changes that a member may be behind and still be read; the API's own limit.
 __neo4j_close: 100
 
+# The version of the server, if the lock file has it.
+__neo4j_version: >-
+  {{ registry_locked.neo4j.version | default('0') if neo4j_image == platform_images.neo4j | default('') else '0' }}
+
 # Where the official images have APOC Core. The server would start without it, and say nothing.
 __neo4j_labs: /var/lib/neo4j/labs
 __neo4j_apoc_check:

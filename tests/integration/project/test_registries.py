@@ -42,6 +42,24 @@ def test_a_known_image_costs_no_download_and_a_pinned_one_no_request(tmp_path):
         image.inspect(image.image_of("web:1"), access)
 
 
+def test_the_lock_file_gets_a_servers_version_only_with_its_image(tmp_path):
+    tags = {"library/mongo:8.0": "MONGO_VERSION=8.0.37", "library/redis:8": "REDIS_VERSION=8.2.1"}
+    image_registry.write_layout(tmp_path / "graph", "NEO4J_TARBALL=neo4j-community-2026.05.0-unix.tar.gz")
+    sources = {"mongodb": "mongo:8.0", "redis": "redis:8", "neo4j": "oci:graph:image"}
+    file, destination = tmp_path / images.LOCK_FILE, images.Destination("192.0.2.1:5000", "", "amd64")
+
+    def versions(*update):
+        images_fetch.lock(str(tmp_path), str(tmp_path), sources, destination, image.Access(), update)
+        return [entry.get("version") for entry in images.locked_in(file.read_text(), "")[0].values()]
+
+    with image_registry.docker_hub(tmp_path, tags):
+        assert versions() == versions() == ["8.0.37", None, "2026.05.0"]
+        # In an earlier release's file, the version of Neo4j would change its settings, and restart it.
+        file.write_text("".join(line for line in file.read_text().splitlines(True) if " version: " not in line))
+        assert versions() == [None, None, None]
+        assert versions("mongodb") == ["8.0.37", None, None]
+
+
 @pytest.fixture
 def registry(tmp_path):
     if not shutil.which("docker-registry"):

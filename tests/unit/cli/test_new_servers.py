@@ -100,6 +100,17 @@ def test_a_server_that_does_not_fit_is_refused_before_any_change(servers, verb, 
 
 
 @each_verb
+def test_ubuntus_fixed_kernel_is_accepted_once_mongodb_knows_it(servers, verb):
+    servers.facts = {"kernel": "7.0.0-38-generic", "kernel_signature": "Ubuntu 7.0.0-38.38-generic 7.0.14"}
+    for version in ("8.0.34", "8.0.37"):
+        assert servers.scripts == []
+        locked = {"mongodb": {"source": "mongo:8.0", "digest": f"sha256:{'0' * 64}", "version": version}}
+        write_files(servers.inventory, {"group_vars/all/locked.yml": {"registry_locked": locked}})
+        assert ("images_update=mongodb" in servers.run(verb)) == (version == "8.0.34")
+    assert servers.scripts
+
+
+@each_verb
 def test_ubuntu_24_04_gets_the_image_of_restic_before_hosts_yml_changes(servers, verb):
     servers.facts, before = {"system": "ubuntu 24.04"}, servers.hosts()
     shown = servers.run(verb)

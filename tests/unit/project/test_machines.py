@@ -121,3 +121,10 @@ def test_mongodb_starts_on_the_hosts_kernel(kernel, installed, typed, source):
     fitted = machines.fitted_to_systems(given(**{"services": "mongodb", **typed}), hosts)
     assert fitted.sources.get("mongodb") == source
     assert fitted.mongodb_version == ("7.0" if "7.0" in str(source) else "")
+
+
+@pytest.mark.parametrize(("upstream", "version"), [("7.0.12", "7.0"), ("7.0.14", "")])
+def test_ubuntus_fixed_kernel_gets_the_default_mongodb(upstream, version):
+    facts = {"kernel": "7.0.0-38-generic", "kernel_signature": f"Ubuntu 7.0.0-38.38-generic {upstream}"}
+    hosts = [dataclasses.replace(host("203.0.113.5"), **facts)]
+    assert machines.fitted_to_systems(given(services="mongodb"), hosts).mongodb_version == version

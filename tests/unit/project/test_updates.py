@@ -306,6 +306,17 @@ def test_an_equal_reference_of_another_entry_stays(project, with_cache, name, po
     assert yaml.safe_load(file.read_text()) == expected
 
 
+def test_an_update_locks_the_servers_version_with_its_image(project, with_cache, monkeypatch):
+    with_cache(REDIS, "none")
+    monkeypatch.setattr(change, "version_entry", lambda name, entry, *_more: {"version": f"{name} {entry['digest']}"})
+    due = search(project(), [], ["redis"], False).due
+    update = change.prepared(due.entry, due.chosen, project())
+    deployed = change.variables_for(update, project())["registry_locked"]["redis"]
+    change.record(update, project())
+    assert deployed["version"] == f"redis {digest('8.2.2')}"
+    assert project().value("registry_locked", {})["redis"] == deployed
+
+
 @pytest.mark.parametrize("image", ["*redis", '"{{ registry_sources.redis }}"', '"{{ platform_images.redis }}"'])
 def test_an_application_that_follows_an_image_of_the_platform_can_hold_it_back(project, with_cache, image):
     with_cache(image, "none")

@@ -42,3 +42,23 @@ def test_each_default_can_be_replaced_and_is_declared_once(edition: str) -> None
     assert len(given) > 20
     assert sorted(settings(edition, given)) == sorted([*given.items(), *(("server.jvm.additional", option) for option in options)])
     assert set(settings(edition, {"db.tx_log.preallocate": True})) ^ set(defaults) == {("db.tx_log.preallocate", "true"), ("db.tx_log.preallocate", "false")}
+
+
+@pytest.mark.parametrize(
+    ("version", "image", "is_set"),
+    [
+        (None, "locked", False),
+        ("5.26.30", "locked", False),
+        ("2026.04.1", "locked", False),
+        ("2026.05.0", "locked", True),
+        ("2026.10.0", "locked", True),
+        ("2026.05.0", "another", False),
+    ],
+)
+def test_fleet_discovery_is_turned_off_where_the_server_has_it(version, image, is_set):
+    given = {"neo4j_image": image, "platform_images": {"neo4j": "locked"}}
+    locked = {"registry_locked": {"neo4j": {"version": version} if version else {}}}
+    text = render("neo4j", "config/neo4j.conf", **given, **locked)
+    setting = "server.fleet_discovery.enabled=false\n"
+    assert (setting in text) == is_set
+    assert text.replace(setting, "") == render("neo4j", "config/neo4j.conf", **given)

@@ -70,6 +70,7 @@ def main() -> None:
         "interfaces": interfaces(),
         "system": subprocess.getoutput('. /etc/os-release && echo "$ID $VERSION_ID"'),
         "kernel": os.uname().release,
+        "kernel_signature": subprocess.getoutput("cat /proc/version_signature 2>/dev/null"),
         "kernel_images": [path.name for path in pathlib.Path("/boot").glob("vmlinuz-*")],
         "has_containers": has_containers(),
         "ipv6_interfaces": ipv6_interfaces(),

@@ -361,6 +361,25 @@ def test_kernels_on_which_mongodb_does_not_start(release: str, found: bool) -> N
         assert checks.check_kernel_release(running, installed, "7.0") == []
 
 
+@pytest.mark.parametrize(
+    ("running", "upstream", "installed", "version", "fix"),
+    [
+        ("7.0.0-38-generic", "7.0.14", "", "8.0.37", ""),
+        ("7.0.0-38-generic", "7.0.14", "7.0.0-41-generic", "8.0.40", ""),
+        ("7.0.0-38-generic", "7.0.14", "", "9.1.0", ""),
+        ("7.0.0-38-generic", "7.0.14", "", "8.0.34", "images_update=mongodb"),
+        ("7.0.0-38-generic", "7.0.14", "", "8.0", "images_update=mongodb"),
+        ("7.0.0-38-generic", "7.0.14", "", "8.3.11", "images_update=mongodb"),
+        ("7.0.0-30-generic", "7.0.12", "", "8.0.37", "Boot an accepted kernel"),
+        ("7.0.0-30-generic", "7.0.12", "", "7.0.43", ""),
+        ("6.8.0-90-generic", "6.8.12", "7.0.0-30-generic", "8.0.37", "apt-get remove"),
+    ],
+)
+def test_a_newer_mongodb_starts_on_ubuntus_fixed_kernels(running, upstream, installed, version, fix):
+    found = checks.check_kernel_release(running, installed, version, f"Ubuntu {running} {upstream}\n")
+    assert len(found) == bool(fix) and all(fix in each["fix"] for each in found)
+
+
 SNAPSHOTTER = '{"DockerRootDir": "/mnt/docker", "DriverStatus": [["driver-type", "io.containerd.snapshotter.v1"]]}'
 
 
