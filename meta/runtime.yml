@@ -16,6 +16,7 @@ action_groups:
 plugin_routing:
   # These run from the module cache on the host (docs/design/rollouts.md).
   modules:
+    _app_pages: {action_plugin: novacorrente.platform.cached}
     app_command: {action_plugin: novacorrente.platform.cached}
     app_gate: {action_plugin: novacorrente.platform.cached}
     cleanup: {action_plugin: novacorrente.platform.cached}

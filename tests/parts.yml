@@ -247,6 +247,12 @@ watched-release:
   minutes: 6
   rare: true
   paths: ["plugins/*/_host/release_watch.py", programs/watch/new_releases.py]
+verdict:
+  run: pytest tests/e2e/one_host/test_verdict.py
+  lane: one-host
+  minutes: 6
+  rare: true
+  paths: ["plugins/*/_pages", plugins/modules/_app_pages.py]
 security:
   run: pytest tests/e2e/one_host/test_security.py
   lane: one-host

@@ -79,7 +79,8 @@ class ActionModule(RolloutAction):
         for host in self.inputs.managed:
             registered = self.inputs.raw["hostvars"].raw_get(host).get("copy_visits", {})
             seen += registered.get("pages", {}).get(due["app"], [])
-        request = {**due, "limits": limits, "dry": dry, "visited": visits.joined(seen, limits["pages"])}
+        pages = visits.to_ask(original.read(), self.inputs.catalog, self.variables["platform_domain"], seen)
+        request = {**due, "limits": limits, "dry": dry, "pages": pages}
         answer = self.ask("test", **recipes, **request)
         # In an upgrade, the backup host gets its new program after the rollout.
         if OTHER_VERSION in answer.get("msg", ""):

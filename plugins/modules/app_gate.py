@@ -26,7 +26,7 @@ notes:
   - C(APP_LAST_MEMBER) no other member takes requests. Bring one back.
   - C(APP_MEMBER_NOT_READY) another member takes no requests. Ask the gate on its host.
   - C(APP_CANARY_ERRORS) the canary has at least 5 server errors, and their share is above 1.5 times that of the others plus 2 %.
-    With O(beside_seconds), pages fail in the new release that work in the old one.
+    With O(beside_seconds), pages fail or are refused in the new release that work in the old one.
   - C(APP_CANARY_SLOW) its mean response time is above 3 times that of the others plus 100 ms.
 requirements:
   - Docker Engine and its command line on the host
@@ -61,7 +61,7 @@ options:
     default: false
   beside_seconds:
     description:
-      - Compares the member's server errors, page by page, with those of the old release in its other slot.
+      - Compares the member's server errors and refusals, page by page, with those of the old release in its other slot.
       - If visitors reach it, the gate watches for at least this many seconds, and twice as long after an error that the old release does not have.
       - The key C(evidence) of RV(observed) says how many requests were compared.
     type: float
@@ -147,7 +147,6 @@ history:
 """
 
 import dataclasses
-import os
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
@@ -157,10 +156,11 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.addres
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import shown
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import answers, app, container, contract
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate import module as gate
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place, project_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages import baseline
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages.intent import Intent
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import project_of
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
-TIMEOUT = 3.0
 LOG_LINES = 12
 
 
@@ -179,23 +179,23 @@ def fetcher_of(params: dict[str, t.Any], engine: container.Fetcher) -> app.Fetch
     # A release that a role has made has no proxy to ask, so only its containers count.
     if not params["member"] or not here.release or releases.is_of_role(here.release):
         return app.Fetcher(engine, None, {}, clean)
-    context = https.tls_context(os.path.join(releases.path(here.release), "config", "ca.crt"))
+    own = app.client_of(releases, here, params["member"], params["slots"])
 
     def client(name: str, address: str, port: int) -> https.Client:
-        return https.Client(https.Place(address, int(port), name, name), context, TIMEOUT)
-
-    def on_this_host(place: Place) -> https.Client:
-        return client(params["member"]["name"], params["member"]["address"], (releases.slots(place.release) or params["slots"])[place.slot])
+        return https.Client(https.Place(address, int(port), name, name), own.context, own.timeout)
 
     peers = params["peers"] if params["canary"] or params["phase"] in (contract.BEFORE, contract.FINAL) else {}
     others = {f"{name}-{slot}": client(name, address, port) for name, address in peers.items() for slot, port in params["slots"].items()}
-    fetcher = app.Fetcher(engine, on_this_host(here), others, clean)
+    fetcher = app.Fetcher(engine, own, others, clean)
     if params["phase"] in (contract.AFTER, contract.FINAL):
         fetcher.expected = answers.expected_by(releases.path(here.release))
     old = releases.switch.rollback_target()
     if not is_canary(params) or old is None or old.slot == here.slot or releases.is_of_role(old.release):
         return fetcher
-    return app.BesideFetcher(fetcher, on_this_host(old), (project_of(params["tier"], here.slot), project_of(params["tier"], old.slot)))
+    stored = baseline.read(baseline.path_of(params["root"], params["tier"]))
+    projects = project_of(params["tier"], here.slot), project_of(params["tier"], old.slot)
+    beside = app.client_of(releases, old, params["member"], params["slots"])
+    return app.BesideFetcher(fetcher, beside, projects, stored.intent if stored.new == here.release else Intent())
 
 
 def main() -> t.NoReturn:

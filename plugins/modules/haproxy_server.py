@@ -43,7 +43,7 @@ options:
   instead:
     description:
       - Servers that take over. Nothing is drained before HAProxy finds all of them healthy, for which O(timeout) holds too.
-      - For V(drained) only.
+      - For V(drained) only. Those that the platform has drained get load again.
     type: list
     elements: str
     default: []
@@ -150,6 +150,9 @@ def drain(haproxy: Haproxy, params: dict[str, t.Any], check: bool) -> dict[str, 
         if any(known[server].up for server in todo):
             # An edge that does not reach the members anyway loses nothing.
             require_up(haproxy, params["instead"], params["timeout"])
+        # This edge may have missed the end of their own drain.
+        if todo and (held := haproxy.ours(params["instead"])):
+            haproxy.give_back(held)
         if todo:
             haproxy.drain(todo, params["why"])
         known = haproxy.wait(lambda now: not any(now[server].sessions for server in servers if server in now), timeout)

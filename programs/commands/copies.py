@@ -25,7 +25,7 @@ def answer(settings: Settings, request: Json) -> Json:
     match request["do"]:
         case "test":
             old = recipe.read(request["old"]) if request["old"] else None
-            rest = {key: request[key] for key in ("limits", "current", "staged", "dry", "visited") if key in request}
+            rest = {key: request[key] for key in ("limits", "current", "staged", "dry", "pages") if key in request}
             return results.test(settings, results.Question(recipe.read(request["recipe"]), old, **rest))
         case "recall":
             return results.recall(settings, request["app"], request["current"], request.get("images", []))

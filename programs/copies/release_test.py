@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import pathlib
 import time
 import typing as t
 
@@ -14,18 +15,23 @@ from . import companions, gateway, locks, pages, place, stores
 from .recipe import Recipe, with_requests
 from .release import Release
 from .source import Source
-from .verdict import Checked, Measured, working
+from .verdict import Checked, Measured
+from .visited import Found, Visited
 
 REQUEST_PAUSE = 0.1
 
 
-def check(release: Release, visited: t.Sequence[Json] = ()) -> Checked | None:
+def check(release: Release, visit: t.Callable[[pathlib.Path], Found] | None = None) -> Checked | None:
     """Start it, and request its pages. A scheduled job is never started."""
     if release.recipe.kind == "job":
         return None
     if problem := release.start():
         return Checked(problem=problem, answers={})
-    return Checked(problem="", answers=release.answers(), visited=pages.visit(release.socket, visited))
+    checked = Checked(problem="", answers=release.answers())
+    if visit:
+        found = visit(release.socket)
+        checked["visited"], checked["advice"] = found["visited"], found["advice"]
+    return checked
 
 
 def under_load(old: Release | None, found: Measured) -> t.ContextManager[None]:
@@ -43,7 +49,7 @@ def under_load(old: Release | None, found: Measured) -> t.ContextManager[None]:
     return locks.repeated(request_all, REQUEST_PAUSE)
 
 
-def deploy(old: Release | None, new: Release, found: Measured, visited: t.Sequence[Json]) -> None:
+def deploy(old: Release | None, new: Release, found: Measured, visited: Visited) -> None:
     """As a rollout does it. Many applications migrate when they start, so the start is watched too."""
     with contextlib.ExitStack() as load:
         load.enter_context(under_load(old, found))
@@ -56,7 +62,7 @@ def deploy(old: Release | None, new: Release, found: Measured, visited: t.Sequen
         if old and new.recipe.stops_first:
             load.close()
             old.stop()
-        found.new = check(new, visited)
+        found.new = check(new, visited.of_later)
 
 
 def measure(
@@ -64,10 +70,11 @@ def measure(
     running: Recipe | None,
     recipe: Recipe,
     released: float,
-    visited: t.Sequence[Json] = (),
+    asked: Json | None = None,
 ) -> Measured:
     began, outgoing = time.monotonic(), gateway.outgoing_ways(recipe)
     found = Measured(recipe.app, running.image if running else "", recipe.image)
+    visited = Visited(asked or {})
     with place.made(settings, f"test-{recipe.app}", [recipe, running or recipe]) as copy:
         source = Source(copy)
         # The rollout has the platform's lock, so a restore that still waits has lost its controller.
@@ -84,9 +91,7 @@ def measure(
         new = Release(copy, with_requests(recipe, copy.seed), gateway.NEW)
         if old:
             old.prepare()
-            found.before = check(old, visited)
-        # The others need a login, or rows that the backup lacks.
-        visited = [request for request in visited if request["path"] in working(found.before)]
+            found.before = check(old, visited.of_first)
         new.prepare()
         with locks.watched(watchers) as watch:
             deploy(old, new, found, visited)
@@ -97,6 +102,6 @@ def measure(
         if old and found.before and not found.before["problem"] and not found.migration_problem:
             new.stop()
             old.stop()
-            found.after = check(old, visited)
+            found.after = check(old, visited.of_later)
     found.seconds = time.monotonic() - began
     return found

@@ -42,7 +42,7 @@ class Question:
     current: list[str]
     staged: list[str]
     dry: bool
-    visited: list[Json] = dataclasses.field(default_factory=list)
+    pages: Json = dataclasses.field(default_factory=dict)
 
 
 def load(settings: Settings, app: str) -> list[Result]:
@@ -91,7 +91,7 @@ def test(settings: Settings, question: Question) -> Json:
             if not result and question.dry:
                 return {}
             if not result:
-                found = release_test.measure(settings, old, recipe, running.since if running else 0, question.visited)
+                found = release_test.measure(settings, old, recipe, running.since if running else 0, question.pages)
                 result = Result(recipe.fingerprint, time.time(), dataclasses.asdict(found))
                 results.insert(0, result)
             # Also of a failed one, which may be deployed without a test afterwards.

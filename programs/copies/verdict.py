@@ -28,6 +28,8 @@ class Checked(t.TypedDict):
     problem: str
     answers: dict[str, Answer]
     visited: t.NotRequired[dict[str, Answer]]
+    # The line for apps.yml with which the visited pages may change.
+    advice: t.NotRequired[str]
 
 
 @dataclasses.dataclass
@@ -118,6 +120,7 @@ def findings(found: Measured, limits: Limits) -> dict[str, str]:
         reasons["RELEASE_FAILED"] = f"the new release fails: {first_line(fault_of(found.new))}"
     if found.new and (broken := broken_pages(found.before, found.new)):
         reasons["PAGE_FAILED"] = f"the new release fails pages that visitors use: {', '.join(broken[:3])}"
+        reasons["PAGE_FAILED"] += f". {advice}" if (advice := found.new.get("advice")) else ""
     return reasons
 
 
@@ -139,9 +142,9 @@ def differences(before: t.Mapping[str, Answer], new: t.Mapping[str, Answer]) -> 
 def visits_of(before: Checked, new: Checked) -> str:
     if not before.get("visited"):
         return "none asked"
-    compared, others = len(new["visited"]), len(before["visited"]) - len(working(before))
-    counted = f"{compared} compared" + (f", and {others} that the old release fails in the copy" if others else "")
-    return "\n".join([counted, *differences(before["visited"], new["visited"])])
+    left = [f"GET {path}: {answer['problem']}" for path, answer in before["visited"].items() if answer["problem"]]
+    others = f", and {len(left)} that the old release fails in the copy: {'; '.join(left[:3])}" if left else ""
+    return "\n".join([f"{len(new['visited'])} compared{others}", *differences(before["visited"], new["visited"])])
 
 
 def short(image: str) -> str:
@@ -176,7 +179,9 @@ def report(found: Measured, limits: Limits) -> str:
     for name, text in rows_of(found).items():
         lines.append(f"  {name:<15}{textwrap.indent(text, ' ' * 17).strip()}")
     reasons = findings(found, limits)
-    lines.append(f"Failed: {'; '.join(reasons.values())}." if reasons else f"Passed in {found.seconds:.0f} s.")
+    # A line to copy gets no full stop.
+    failure = f"Failed: {'; '.join(reasons.values())}{'' if found.new and found.new.get('advice') else '.'}"
+    lines.append(failure if reasons else f"Passed in {found.seconds:.0f} s.")
     return inert("\n".join(lines))
 
 

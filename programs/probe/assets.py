@@ -3,44 +3,21 @@
 
 from __future__ import annotations
 
-import html.parser
 import random
 import urllib.parse
+
+from ...plugins.module_utils._pages.markup import Markup
 
 LONGEST_PAGE = 512 * 1024  # bytes that are searched
 AT_ONCE = 6  # new files that one page load asks for; the edge limits the requests of a client
 AGAIN = 4  # every so many page loads, one file is loaded again, as by a visitor with an empty cache
 
 
-class Links(html.parser.HTMLParser):
-    def __init__(self) -> None:
-        super().__init__()
-        self.base = ""
-        self.found: list[str] = []
-
-    def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
-        given = {name: value or "" for name, value in attrs}
-        if tag == "base":
-            self.base = self.base or given.get("href", "")
-        elif tag == "script" and given.get("src"):
-            self.found.append(given["src"])
-        elif tag == "link" and given.get("href") and {"stylesheet", "modulepreload"} & set(given.get("rel", "").lower().split()):
-            self.found.append(given["href"])
-
-
 def named_in(page: str, url: str) -> list[str]:
     """Path and query of each file on the page's own host."""
-    links = Links()
-    links.feed(page)
-    found = []
-    for link in links.found:
-        try:
-            parts = urllib.parse.urlsplit(urllib.parse.urljoin(urllib.parse.urljoin(url, links.base), link.strip()))
-        except ValueError:
-            continue
-        if parts.scheme in ("http", "https") and parts.netloc.lower() == urllib.parse.urlsplit(url).netloc.lower():
-            found.append(parts.path + (f"?{parts.query}" if parts.query else ""))
-    return list(dict.fromkeys(found))
+    files = map(urllib.parse.urlsplit, Markup(page, url).files)
+    own = [parts for parts in files if parts.netloc.lower() == urllib.parse.urlsplit(url).netloc.lower()]
+    return list(dict.fromkeys(parts.path + (f"?{parts.query}" if parts.query else "") for parts in own))
 
 
 class Cache:

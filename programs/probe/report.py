@@ -7,6 +7,7 @@ The question: ``directory`` (samples.jsonl lies there, the reports go there), ``
 a line, of which those count that name the run), ``journals`` (by host, an event a line) and ``since`` when they count (seconds since the epoch),
 ``budget`` and ``rates`` by kind, and ``members`` (inventory names by address). ``outcome`` heads the report: its ``title``, whether it is
 ``good``, its ``causes`` and the ``changes``. ``turns``, ``through``, ``limits`` and ``new`` are described at measures.summary().
+``visitors`` has for each host of the edge its ``requests``, ``errors`` and ``refusals``.
 The summary is printed as JSON.
 """
 
@@ -129,6 +130,15 @@ def outcome_of(outcome: dict[str, t.Any], summary: dict[str, t.Any]) -> dict[str
     return {**outcome, "good": False, "title": "Failed: the changes were applied, but the probe's budget was exceeded", "causes": summary["exceeded"]}
 
 
+def visitors_of(counts: t.Sequence[t.Mapping[str, int]]) -> dict[str, t.Any]:
+    """Sums up and words what visitors have got from the edge's hosts."""
+    if not counts:
+        return {"visitors": None, "visitors_text": ""}
+    found = {key: sum(each[key] for each in counts) for key in ("requests", "errors", "refusals")}
+    text = "Visitors: {requests} requests, {errors} with 5xx, {refusals} with 4xx.".format(**found)
+    return {"visitors": found, "visitors_text": text if found["requests"] else "No visitor came."}
+
+
 @functools.cache
 def templates() -> dict[str, jinja2.Template]:
     folder = jinja2.FileSystemLoader(pathlib.Path(__file__).parent)
@@ -152,6 +162,7 @@ def main(question: dict[str, t.Any]) -> dict[str, t.Any]:
                 f"{step['tier']} {step['member']}" for step in summary["steps"] if step["begin"] - 1 <= gap["end"] and gap["begin"] <= step["end"] + 1
             ]
     summary = {"run": question["run"], "platform": question["platform"], "outcome": outcome_of(question.get("outcome") or {}, summary), **summary}
+    summary.update(visitors_of(question.get("visitors", ())))
     told = {host: measures.read(text.splitlines())[1] for host, text in question["journals"].items()}
     journals = {host: [event for event in events if event["time"] >= question["since"]] for host, events in told.items()}
     (home / "journals.json").write_text(json.dumps(journals, indent=1) + "\n", encoding="utf-8")

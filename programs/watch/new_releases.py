@@ -10,6 +10,7 @@ import typing as t
 from ...plugins.module_utils._base.files import Json
 from ...plugins.module_utils._base.times import nanoseconds
 from ...plugins.module_utils._host import release_watch
+from ...plugins.module_utils._pages import baseline, tables
 from .engine import APP, PROJECT, RELEASE, label
 from .healing import Record
 from .metrics import Sample
@@ -25,6 +26,13 @@ def last_restart(container: Json, record: Record, now: float) -> float:
     return max([crashed, *record.restarts])
 
 
+def with_pages(root: str, app: str, release: str, project: str, sight: release_watch.Sight) -> release_watch.Sight:
+    """Compares the pages, on the member that has stored those of the release before."""
+    before = baseline.read(baseline.path_of(root, app))
+    pages = tables.pages_in(tables.Proxy(project).ask_engine(tables.PAGES)) if before.new == release else None
+    return release_watch.with_pages(sight, pages, before) if pages else sight
+
+
 def check(
     root: str,
     containers: t.Mapping[str, Json],
@@ -35,13 +43,16 @@ def check(
     """Updates the watch of each application, and returns the metrics. ``proxies`` has their answers by project."""
     samples = []
     for app in sorted({label(each, APP) for each in containers.values()} - {""}):
-        release, sight = release_watch.last_known_good(root, app)
+        (release, sight), project = release_watch.last_known_good(root, app), ""
         for key, each in containers.items():
             if label(each, APP) == app and label(each, RELEASE) == release:
-                said = proxies.get(label(each, PROJECT), {})
+                project = label(each, PROJECT)
+                said = proxies.get(project, {})
                 counts = {name: said.get(name, 0) for name in ("requests", "errors")}
                 restarted = max(sight.restarted, last_restart(each, records[key], now))
                 sight = dataclasses.replace(sight, restarted=restarted, **counts)
+        if sight.requests and now < sight.since + release_watch.WATCHED_SECONDS:
+            sight = with_pages(root, app, release, project, sight)
         stored = release_watch.read(root, app)
         watch = release_watch.updated(stored, sight, now) if release else stored
         try:

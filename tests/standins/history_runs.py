@@ -247,7 +247,7 @@ class Attempt:
             self.world.waited += call.arguments.get("wait", 0)
             return {"time": self.world.now}
         if call.host in ("", CONTROLLER) or call.module == "alert_silence":
-            return PASS if call.module.endswith("_gate") else {}
+            return PASS if call.module.endswith(("_gate", "_pages")) else {}
         word = call.arguments.get("state") or call.arguments.get("name") or call.module or call.command
         word = f"tasks {word}" if call.module == "tasks" else word
         return self.make(call.host, word, lambda: self.on_host(self.world.hosts[call.host], call))
@@ -307,7 +307,7 @@ class Attempt:
             return host.desired_state(call.dry, **call.arguments)
         if call.module in ("app_gate", "app_command", "hook", "tasks"):
             return getattr(self, call.module)(host, **call.arguments)
-        return PASS if call.module.endswith("_gate") else self.shell(host, call.command, call.given)
+        return PASS if call.module.endswith(("_gate", "_pages")) else self.shell(host, call.command, call.given)
 
     def shell(self, host, command, given):
         if stopped := re.search(r"label=novacorrente\.tier=(\w+)", command):

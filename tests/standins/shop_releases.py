@@ -157,7 +157,10 @@ CASES = {
     "a page in place of the API": Case(REPLAY, changed({"GET /api/.*": page("Home")}), "text/html"),
     "an API that lost its routes": Case(REPLAY, changed({".*": Answer(404)}), "/api/", ONLY_API, API_CLIENTS),
     "no fallback of a single page": Case(
-        REPLAY, changed({r"GET /[^.]+": Answer(404)}, SINGLE_PAGE), "404", SINGLE_PAGE
+        REPLAY,
+        changed({r"GET /[^.]+": Answer(404)}, SINGLE_PAGE),
+        "404",
+        SINGLE_PAGE,
     ),
     "403 for all orders": Case(LIVE, changed({"POST /orders": Answer(403)}), "POST /orders"),
     "500 for all orders": Case(LIVE, changed({"POST /orders": Answer(500)}), "POST /orders"),
@@ -170,7 +173,9 @@ CASES = {
         visitors={**MIXED, Request("POST", "/login", SESSION): 10},
     ),
     "a loop behind the login": Case(
-        LIVE, changed({"GET /account": lambda each: to("/account") if each.cookie else shop(each)}), "GET /account"
+        LIVE,
+        changed({"GET /account": lambda each: to("/account") if each.cookie else shop(each)}),
+        "GET /account",
     ),
     "the same release": Case(GOOD, shop),
     "a removed rare page": Case(GOOD, changed({"GET /terms": Answer(404)}), "/terms"),
@@ -185,10 +190,17 @@ CASES = {
         GOOD,
         changed({**NEW_FILES, r"GET /static/app\..*": Answer(404)}, restyled("/static/app-2.css", "/static/app-2.js")),
     ),
+    "open pages that ask for the files of the old build": Case(
+        GOOD,
+        shop,
+        old=changed({"GET /(assets|_next)/.*": Answer(200, "{}", JSON)}),
+        visitors={**MIXED, get("/assets/index-Bx3f9kLm.js"): 30, get("/_next/data/k3JfH82hs/cart.json"): 30},
+    ),
     "styles from another site": Case(GOOD, restyled("https://cdn.example.org/app.css", "/static/app.js")),
     "a style sheet that both lack": Case(GOOD, restyled("/b.css", "/static/app.js"), "", restyled("/a.css", "")),
     "a redirect that sets a cookie": Case(
-        GOOD, changed({"GET /terms": lambda each: shop(each) if each.cookie else to("/terms")._replace(cookie="a=1")})
+        GOOD,
+        changed({"GET /terms": lambda each: shop(each) if each.cookie else to("/terms")._replace(cookie="a=1")}),
     ),
     "a fix": Case(GOOD, shop, "", changed({"GET /about": Answer(500), "GET /api/.*": Answer(404)})),
 }

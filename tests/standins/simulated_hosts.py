@@ -22,7 +22,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 )
 
 # It never starts. It starts and fails its smoke test. It passes all but a canary. Its before_deploy fails.
-CRASHES, UNREADY, ERRS, UNMIGRATED = BAD = ("crashes", "unready", "errs", "unmigrated")
+# It answers pages worse than the old release, which a replay finds.
+CRASHES, UNREADY, ERRS, UNMIGRATED, LOSES_PAGES = BAD = ("crashes", "unready", "errs", "unmigrated", "loses pages")
 PASS = {"verdict": "pass", "elapsed": 0, "observed": {"evidence": "None failed."}, "reasons": []}
 FAIL = {"failed": True, "verdict": "fail", "msg": "The gate has failed.", "reasons": []}
 
@@ -184,10 +185,7 @@ class Member:
         return self.answer(back.release)
 
     def on_proven(self, **arguments):
-        promise(
-            self.here.release not in BAD or self.world.is_unwatched(self),
-            "A bad release became the last known good.",
-        )
+        promise(self.here.release not in BAD, "A bad release became the last known good.")
         known_good = model.add_known_good(self.known_good, arguments["set"], self.here.release)
         self.known_good, self.undone = known_good, model.undone_sets(self.kept, known_good)
         return self.answer(self.here.release)
@@ -221,6 +219,7 @@ class World:
         self.failing_commands = set()
         # The checks of the lock that no switch has used yet.
         self.checks = 0
+        self.ever_reached = set()
         # The record of what should run. The first run makes it from the members' own sets.
         self.desired = {}
 
@@ -252,9 +251,14 @@ class World:
             for drained in self.drained.values() if self.catalog[tier]["backend"] else ():
                 promise(any(self.servers_of(member) - drained for member in members), "An edge has no server left.")
 
-    def is_unwatched(self, member):
-        """Only a canary finds this fault, and an application that stops first on one host has none."""
-        return member.here.release == ERRS and not member.starts_first
+    def reached(self):
+        """The releases to which an edge sends visitors."""
+        found = set()
+        for member in self.members.values():
+            for slot, release in member.slots.items():
+                if any(self.servers_of(member, [slot]) - drained for drained in self.drained.values()):
+                    found.add(release)
+        return found
 
     def running(self):
         return {release for member in self.members.values() for release in member.slots.values()}
@@ -273,6 +277,7 @@ class World:
             return {"stdout": "open" if "journal/open" in call.command and self.drained.get(call.host) else ""}
         found = getattr(self, f"on_{call.module}")(call.host, call.dry, **call.arguments)
         self.check_serving()
+        self.ever_reached |= self.reached()
         return found
 
     def on_release(self, host, _dry, state, tier, **arguments):
@@ -289,6 +294,11 @@ class World:
         fails = not member.is_ready(member.here.slot) or (is_compared and member.here.release == ERRS)
         return FAIL if fails else PASS
 
+    def on__app_pages(self, host, _dry, state, details, **_):
+        member = self.members.get((details.get("tier"), host))
+        found = {"replayed": LOSES_PAGES, "watched": ERRS}.get(state)
+        return FAIL if member and member.here.release == found else {"observed": {}}
+
     def on_haproxy_server(self, host, dry, state, servers, instead=(), **_):
         ready = {server for member in self.members.values() for server in self.servers_of(member)}
         if state == "ready":
@@ -296,6 +306,8 @@ class World:
         elif not dry:
             if ready & set(servers) - self.drained[host] and not ready >= set(instead):
                 return {"failed": True, "msg": "HAProxy does not find all servers healthy."}
+            if set(servers) - self.drained[host]:
+                self.drained[host] -= set(instead)
             self.drained[host] |= set(servers)
         return {}
 

@@ -6,7 +6,7 @@ import functools
 import random
 import typing as t
 
-from simulated_hosts import BAD, ERRS, World, promise
+from simulated_hosts import BAD, World, promise
 from simulated_playbooks import Playbook
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
@@ -27,6 +27,7 @@ FAULTS = ("fail", "drop", "hang", "kill", "kill after", "interrupt", "take over"
 VARIABLES = {
     "platform_root": "/srv",
     "platform_name": "test",
+    "platform_domain": "example.org",
     "platform_restart": "",
     "platform_alertmanager_urls": ["https://alerts.test"],
     "platform_canary_seconds": 60,
@@ -94,7 +95,7 @@ class Platform:
         return default
 
     def application(self, name):
-        return calls.Application(dict.fromkeys(self.tiers[name]["hosts"], "192.0.2.1"), 30, 60, False)
+        return calls.Application(dict.fromkeys(self.tiers[name]["hosts"], "192.0.2.1"), 30, 60, False, {})
 
     def staging(self, tier, _host):
         return [calls.Call("release", {"state": "staged", "tier": tier, "release": self.release})]
@@ -258,7 +259,7 @@ def simulate(platform, release, seed, fault="", number=-1, then=None, inventory=
         run = again.run(wanted)
         check_ending(again, run, wanted)
 
-    if wanted in BAD and not (wanted == ERRS and platform == "stop first"):
+    if wanted in BAD:
         promise(not run.succeeded() and world.running() == {"old"}, "A bad release was not rolled back everywhere.")
     elif wanted:
         promise(run.succeeded(), "The next run has not finished the rollout.")

@@ -137,18 +137,38 @@ def engine_directories(info: str, containerd_config: str) -> list[str]:
 
 
 @contextlib.contextmanager
-def request(method: str, resource: str, path: str, timeout: float | None) -> t.Iterator[http.client.HTTPResponse]:
+def request(
+    method: str,
+    resource: str,
+    path: str,
+    timeout: float | None,
+    body: t.Mapping[str, t.Any] | None = None,
+) -> t.Iterator[http.client.HTTPResponse]:
     """``path`` is that of the engine's socket. Raises FileNotFoundError for a container that is gone."""
     with contextlib.closing(http.client.HTTPConnection("docker")) as connection:
         connection.sock = socket.socket(socket.AF_UNIX)
         connection.sock.settimeout(timeout)
         connection.sock.connect(path)
-        connection.request(method, resource)
+        text = json.dumps(body) if body else None
+        connection.request(method, resource, text, {"Content-Type": "application/json"})
         answer = connection.getresponse()
         if answer.status >= 300:
             error = FileNotFoundError if answer.status == 404 else OSError
             raise error(f"the engine answers {answer.status}: {answer.read(300)!r}")
         yield answer
+
+
+def execute(container: str, words: t.Sequence[str], timeout: float) -> str:
+    """Returns what a command in a container prints, or nothing if it cannot be run. It starts no process here."""
+    try:
+        # With a terminal the engine sends the output as it is, without frames.
+        wanted = {"Cmd": list(words), "AttachStdout": True, "Tty": True}
+        with request("POST", f"/containers/{container}/exec", SOCKET, timeout, wanted) as answer:
+            identity = json.load(answer)["Id"]
+        with request("POST", f"/exec/{identity}/start", SOCKET, timeout, {"Tty": True}) as answer:
+            return answer.read().decode("utf-8", "replace")
+    except (OSError, ValueError, http.client.HTTPException):
+        return ""
 
 
 def engine_answer(resource: str, path: str = SOCKET, timeout: float = 3) -> str:

@@ -12,6 +12,7 @@ import contextlib
 import dataclasses
 import http.client
 import ipaddress
+import os
 import socket
 import ssl
 import time
@@ -32,7 +33,10 @@ MAX_BODY = 8 * 1024 * 1024
 
 @dataclasses.dataclass(frozen=True)
 class Place:
-    """Where to ask. ``name`` is what the certificate must have, ``authority`` what is sent as Host, ``secure`` is False for http."""
+    """Where to ask. ``name`` is what the certificate must have, ``authority`` what is sent as Host.
+
+    ``secure`` is False for http. A ``host`` that begins with / is the path of a Unix socket.
+    """
 
     host: str
     port: int
@@ -101,9 +105,20 @@ def tls_context(ca_file: str | None, public: bool = False) -> ssl.SSLContext:
 
 
 class Client:
-    """Asks one place, over one connection that is kept. Not for several threads at a time."""
+    """Asks one place, over one connection that is kept. Not for several threads at a time.
 
-    def __init__(self, place: Place, context: ssl.SSLContext, timeout: float, headers: t.Mapping[str, str] | None = None) -> None:
+    With ``longest`` it reads only about so many bytes of an answer, and only the first part of a stream of events.
+    """
+
+    def __init__(
+        self,
+        place: Place,
+        context: ssl.SSLContext | None,
+        timeout: float,
+        headers: t.Mapping[str, str] | None = None,
+        longest: int = 0,
+    ) -> None:
+        self.longest = longest
         self.place = place
         self.context = context
         self.timeout = timeout
@@ -135,7 +150,7 @@ class Client:
             connection.request("GET", path, headers=self.headers)
             response = connection.getresponse()
             body = self._read(response, deadline)
-            if response.will_close:
+            if response.will_close or not response.isclosed():
                 self.close()
             headers = {name.lower(): value for name, value in response.getheaders()}
             return Answer(response.status, headers, body, time.monotonic() - begin)
@@ -145,17 +160,21 @@ class Client:
             return Answer(problem=problem, error=error, seconds=time.monotonic() - begin)
 
     def _connect(self) -> http.client.HTTPConnection:
-        connection = http.client.HTTPConnection(self.place.host, self.place.port, timeout=self.timeout)
+        is_local = self.place.host.startswith("/")
+        connection = http.client.HTTPConnection("" if is_local else self.place.host, self.place.port, self.timeout)
         connection.auto_open = 0  # it would open again without TLS
-        connection.connect()
+        if is_local:
+            connection.sock = unix_socket(self.place.host, self.timeout)
+        else:
+            connection.connect()
         self._connection = connection
         if self.place.secure:
+            assert self.context
             # http.client would verify against the address; the name in the certificate may be another.
             connection.sock = self.context.wrap_socket(connection.sock, server_hostname=self.place.name)
         return connection
 
-    @staticmethod
-    def _read(response: http.client.HTTPResponse, deadline: float) -> bytes:
+    def _read(self, response: http.client.HTTPResponse, deadline: float) -> bytes:
         parts: list[bytes] = []
         size = 0
         while True:
@@ -165,6 +184,8 @@ class Client:
                 return b"".join(parts)
             parts.append(part)
             size += len(part)
+            if self.longest and (size >= self.longest or response.headers.get_content_type() == "text/event-stream"):
+                return b"".join(parts)
             if size > MAX_BODY:
                 raise ValueError("the answer is too long")
             if time.monotonic() > deadline:
@@ -174,6 +195,18 @@ class Client:
         if self._connection is not None:
             self._connection.close()
             self._connection = None
+
+
+def unix_socket(path: str, timeout: float) -> socket.socket:
+    """Connects to a Unix socket. Its whole path may be longer than the address of a socket can be."""
+    with contextlib.ExitStack() as opened, contextlib.ExitStack() as unless_connected:
+        folder = os.open(os.path.dirname(path), os.O_PATH)
+        opened.callback(os.close, folder)
+        stream = unless_connected.enter_context(socket.socket(socket.AF_UNIX))
+        stream.settimeout(timeout)
+        stream.connect(f"/proc/self/fd/{folder}/{os.path.basename(path)}")
+        unless_connected.pop_all()
+    return stream
 
 
 def explain(exc: Exception, connected: bool, timeout: float) -> tuple[str, str]:

@@ -13,14 +13,13 @@ from __future__ import annotations
 import dataclasses
 import functools
 import json
-import subprocess
+import os
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.docker import EngineError
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import advice
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import container, evidence, pages
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import container, evidence
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.answers import mismatches
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import (
     AFTER,
@@ -35,10 +34,13 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
     Reason,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.http import PASSING_STATUS
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages import counts, live, tables
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages.intent import Intent
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 READY = "/.platform/ready"
-ADMIN_SOCKET = ("/usr/bin/busybox", "nc", "127.0.0.1", "8406")
-SHOW_PAGES = b"show table app\n"
+TIMEOUT = 3.0
 # HAProxy's words for the result of a check: https://docs.haproxy.org/3.0/management.html#9.1
 STATUS, NOT_HTTP = "L7STS", "L7RSP"
 # Seconds for which a healthy application may still answer its pages with errors.
@@ -78,7 +80,7 @@ class Proxy:
     requests: int = 0
     errors: int = 0
     milliseconds: int = 0
-    by_page: pages.Pages | None = None
+    by_page: counts.Pages | None = None
 
     @property
     def serves(self) -> bool:
@@ -90,6 +92,7 @@ class Snapshot:
     """``own`` is None for a member without a port. ``peers`` has both slots of the other hosts, each as <host>-<slot>.
 
     ``beside`` is the old release on this host, while the member is compared with it.
+    ``intent`` has the pages that the new release is meant to change.
     """
 
     containers: container.Snapshot
@@ -97,6 +100,7 @@ class Snapshot:
     peers: t.Mapping[str, Proxy] = dataclasses.field(default_factory=dict)
     beside: Proxy | None = None
     wrong_content: tuple[str, ...] = ()
+    intent: Intent = dataclasses.field(default_factory=Intent)
 
 
 def evaluate(snapshot: Snapshot, question: Question, earlier: Earlier[Snapshot], canary: bool, hints: t.Mapping[str, str]) -> Evaluation:
@@ -131,10 +135,12 @@ def beside_old(seen: Evaluation, snapshot: Snapshot, first: Snapshot | None, tar
     new_first, old_first = first.own or Proxy(), first.beside or Proxy()
     # A release of an earlier version of this collection has only totals. A proxy that was not running yet had no pages.
     by_page = all(each.by_page is not None for each in (new, old, old_first)) and (new_first.by_page is not None or not new_first.requests)
-    found = pages.compare(*(counts_of(each, by_page) for each in (new_first, new, old_first, old)))
-    reasons = (Reason("APP_CANARY_ERRORS", FAIL, found.failure, target),) if found.is_worse else ()
-    watch = 2 * seconds if found.suspects else seconds if found.visits else 0.0
-    return dataclasses.replace(seen, reasons=seen.reasons + reasons, observed={**seen.observed, "evidence": found.evidence}, watch=watch)
+    new_then, new_now, old_then, old_now = (counts_of(each, by_page) for each in (new_first, new, old_first, old))
+    found = live.compare(new_then, new_now, old_then, old_now, snapshot.intent)
+    failure = found.failure
+    reasons = (Reason("APP_CANARY_ERRORS", FAIL, failure, target),) if failure else ()
+    observed, watch = {**seen.observed, "evidence": found.evidence}, found.seconds_to_watch(seconds)
+    return dataclasses.replace(seen, reasons=seen.reasons + reasons, observed=observed, watch=watch)
 
 
 def has_evidence(snapshot: Snapshot, first: Snapshot | None, wanted_visits: int) -> bool:
@@ -153,12 +159,12 @@ def has_evidence(snapshot: Snapshot, first: Snapshot | None, wanted_visits: int)
         return False
     new_first, old_first = ((each.by_page or {}) if each else {} for each in (first.own, first.beside))
     # The good answers from before this gate count too. Errors from then are those of its start.
-    errors = {name: pages.Count(count.errors, count.errors) for name, count in new_first.items()}
-    return evidence.is_enough(pages.compare(errors, new, old_first, old), old_first, old, wanted_visits)
+    errors = {name: counts.Count(count.errors, count.errors) for name, count in new_first.items()}
+    return evidence.is_enough(live.compare(errors, new, old_first, old, snapshot.intent), old_first, old, wanted_visits)
 
 
-def counts_of(proxy: Proxy, by_page: bool) -> pages.Pages:
-    return (proxy.by_page or {}) if by_page else {pages.ALL: pages.Count(proxy.requests, proxy.errors)}
+def counts_of(proxy: Proxy, by_page: bool) -> counts.Pages:
+    return (proxy.by_page or {}) if by_page else {counts.ALL: counts.Count(proxy.requests, proxy.errors)}
 
 
 def explained(reason: Reason, hints: t.Mapping[str, str]) -> Reason:
@@ -234,6 +240,18 @@ def proxy_of(answer: https.Answer) -> Proxy:
         return Proxy(f"something else answers on its port, with {answer.status}")
 
 
+def client_of(
+    releases: Releases,
+    place: Place,
+    member: t.Mapping[str, str],
+    slots: t.Mapping[str, int],
+) -> https.Client:
+    """Returns a client for the proxy of a release on this host. ``slots`` are the ports if the release has none."""
+    context = https.tls_context(os.path.join(releases.path(releases.here().release), "config", "ca.crt"))
+    port = int((releases.slots(place.release) or slots)[place.slot])
+    return https.Client(https.Place(member["address"], port, member["name"], member["name"]), context, TIMEOUT)
+
+
 class Fetcher:
     """``clean`` takes secrets out of a log."""
 
@@ -254,28 +272,17 @@ class Fetcher:
 class BesideFetcher:
     """Adds the old release, and the pages of both. ``projects`` are the Compose projects of the new release and of the old one."""
 
-    def __init__(self, member: Fetcher, old: https.Client, projects: tuple[str, str]) -> None:
-        self.member, self.old, self.projects = member, old, projects
-        self.processes: dict[str, str] = {}
+    def __init__(self, member: Fetcher, old: https.Client, projects: tuple[str, str], intent: Intent) -> None:
+        self.member, self.old, self.intent = member, old, intent
+        self.proxies = [tables.Proxy(project) for project in projects]
 
     def fetch(self) -> Snapshot:
         seen = self.member.fetch()
         # The new one first: a request that failed there is repeated on the old one.
-        own = self.with_pages(seen.own or Proxy(), self.projects[0])
-        return dataclasses.replace(seen, own=own, beside=self.with_pages(proxy_of(self.old.get(READY)), self.projects[1]))
+        own = with_pages(seen.own or Proxy(), self.proxies[0])
+        beside = with_pages(proxy_of(self.old.get(READY)), self.proxies[1])
+        return dataclasses.replace(seen, own=own, beside=beside, intent=self.intent)
 
-    def with_pages(self, proxy: Proxy, project: str) -> Proxy:
-        """Paths can be private, so the proxy shows them only on its own loopback. `docker exec` would take longer."""
-        if proxy.error:
-            return proxy
-        try:
-            if project not in self.processes:
-                asked = ("container", "inspect", "--format", "{{.State.Pid}}", f"{project}-proxy-1")
-                found = self.member.engine.call(*asked)
-                self.processes[project] = found.out.strip()
-            words = ["nsenter", "--net", "--target", self.processes[project], *ADMIN_SOCKET]
-            done = subprocess.run(words, input=SHOW_PAGES, capture_output=True, timeout=container.TIMEOUT, check=True)
-        except (EngineError, OSError, subprocess.SubprocessError):
-            self.processes.pop(project, None)
-            return proxy
-        return dataclasses.replace(proxy, by_page=pages.parse(done.stdout.decode("utf-8", "replace")))
+
+def with_pages(proxy: Proxy, counting: tables.Proxy) -> Proxy:
+    return proxy if proxy.error else dataclasses.replace(proxy, by_page=tables.pages_in(counting.ask(tables.PAGES)))

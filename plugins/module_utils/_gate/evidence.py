@@ -5,7 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import pages
+from .._pages.counts import PROBE, Pages
+from .._pages.live import Comparison
 
 # The fewest answers of a new release, the probe's included, after which any gate may end early.
 FEWEST_ANSWERS = 20
@@ -15,11 +16,11 @@ COVERAGE = 0.99
 RARE_PAGE, QUIET_SITE = 10, 100
 
 
-def visits_of(counts: pages.Pages) -> dict[str, int]:
-    return {name: count.answers for name, count in counts.items() if not name.startswith(pages.PROBE)}
+def visits_of(counts: Pages) -> dict[str, int]:
+    return {name: count.answers for name, count in counts.items() if not name.startswith(PROBE)}
 
 
-def is_enough(comparison: pages.Comparison, old_first: pages.Pages, old: pages.Pages, wanted_visits: int) -> bool:
+def is_enough(comparison: Comparison, old_first: Pages, old: Pages, wanted_visits: int) -> bool:
     """``old_first`` and ``old`` have the old release's pages of the last hour, at the canary's start and now."""
     if comparison.suspects or sum(page.new.answers for page in comparison.pages) < FEWEST_ANSWERS:
         return False

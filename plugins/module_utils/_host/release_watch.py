@@ -13,10 +13,13 @@ import json
 import pathlib
 
 from .._base import files
+from .._pages import live
+from .._pages.baseline import Baseline
+from .._pages.counts import PROBE, Pages
 
 FILE, KNOWN_GOOD = "watch.json", "proven.json"
-RESTARTS, ERRS = "restarts", "errs"
-WORDS = {RESTARTS: "has restarted", ERRS: "has answered with server errors"}
+RESTARTS, ERRS, REFUSES = "restarts", "errs", "refuses"
+WORDS = {RESTARTS: "has restarted", ERRS: "has answered with server errors", REFUSES: "has refused pages"}
 # How long after the run a release is watched, and for how long what it did then is reported.
 WATCHED_SECONDS, REPORTED_SECONDS = 600, 3600
 # As for the canary.
@@ -33,6 +36,8 @@ class Sight:
     restarted: float = 0
     requests: int = 0
     errors: int = 0
+    # Whether pages that worked in the release before fail or are refused now. Each is a comparison by itself.
+    worse: tuple[str, ...] = ()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -62,8 +67,18 @@ def updated(watch: Watch, sight: Sight, now: float) -> Watch:
     # Later errors count too, since a release may have had no visitors at first. They are not held against the next.
     if sight.errors >= max(LEAST_ERRORS, LEAST_SHARE * sight.requests):
         shown.add(ERRS)
-    found = tuple(sorted(shown - set(watch.before))) if is_watched and watch.is_new else watch.found
+    new = {*watch.found, *sight.worse, *(shown - set(watch.before))}
+    found = tuple(sorted(new)) if is_watched and watch.is_new else watch.found
     return dataclasses.replace(watch, shown=tuple(sorted(shown)), found=found)
+
+
+def with_pages(sight: Sight, pages: Pages, before: Baseline) -> Sight:
+    """Adds the comparison of a release's ``pages`` with those of the one before. Pure."""
+    found = live.compare_with_history(pages, before.counts, before.intent)
+    worse = (ERRS,) if found.has_more_errors else (REFUSES,) if found.failure else ()
+    # The first tries of a replay may fail while the release is cold.
+    own = sum(count.errors for name, count in pages.items() if name.startswith(PROBE))
+    return dataclasses.replace(sight, errors=sight.errors - own, worse=worse)
 
 
 def last_known_good(root: str, app: str) -> tuple[str, Sight]:

@@ -84,6 +84,7 @@ class Application(t.TypedDict):
     assets: bool
     probe: list[dict[str, str]] | None
     probe_session: dict[str, t.Any] | None
+    changed_pages: list[str]
     security_headers: str
     metrics: str
     metrics_port: int
@@ -189,6 +190,7 @@ KEYS: dict[str, Key] = {
     "assets": Key(v.boolean, True, shapes=True, web=True),
     "probe": Key(v.list_of(probe.entry), shapes=True, web=True),
     "probe_session": Key(probe_session.read, web=True, secret=True),
+    "changed_pages": Key(copy_keys.PATHS, [], web=True),
     "security_headers": Key(v.one_of("own", "api"), "own", shapes=True, web=True),
     "metrics": Key(v.request_path, "", shapes=True, web=True),
     "metrics_port": Key(v.port, 0, shapes=True),

@@ -11,6 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
     exposure,
     monitoring_keys,
     presets,
+    routes,
     services,
     target,
     volume_backup,
@@ -22,6 +23,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.cat
 
 ROLE = "novacorrente.platform.app"
 KUBERNETES_ROLE = "app_kubernetes"
+# Among the hooks of an application whose releases are compared page by page. It has no task file.
+PAGES = "compare_pages"
 METRICS = f"{OWN_PATH}/metrics"
 PROXY_MEMORY_MIB = 96
 # By size: the limit of an application that states none, and that of its proxy.
@@ -115,6 +118,7 @@ def remote_source(app: App, path: str, groups: Groups, others: Catalog, provider
         "healing": {"enabled": False},
     }
     hooks = ("main", "gate", "switch", "retire", *["migrate"] * app["migrates"], "restored", *app["step_commands"])
+    hooks += (PAGES,) * bool(routed and has_pages(app))
     role, folder = f"{ROLE.rpartition('.')[0]}.{KUBERNETES_ROLE}", os.path.join(os.path.dirname(path), KUBERNETES_ROLE)
     return Source(app["name"], role, folder, descriptor, hooks, prefix_of(app["name"]), acting_host(groups, others))
 
@@ -129,6 +133,7 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
         "gate": True,
         "canary": has_canary(app),
         "local_canary": bool(app["routes"]),
+        PAGES: has_pages(app),
         "drain": has_clients,
         "undrain": has_clients,
         "migrate": app["migrates"],
@@ -146,6 +151,11 @@ def source_of(app: App, path: str, groups: Groups, providers: services.Providers
         # By name, since AWX does not keep the order of a group.
         tuple(sorted(hosts)[:1] if has_one_member else hosts),
     )
+
+
+def has_pages(app: App) -> bool:
+    """Tells whether visitors get pages from it, which two releases can be compared by."""
+    return app["protocol"] == "http" and bool(routes.served(app["routes"]))
 
 
 def has_canary(app: App) -> bool:

@@ -17,6 +17,17 @@ Backend = dict[str, t.Any]
 Overrides = t.Mapping[str, t.Mapping[str, t.Any]]
 
 
+def site_of(catalog: t.Mapping[str, t.Mapping[str, t.Any]], tier: str, domain: str) -> dict[str, t.Any]:
+    """Returns the fields of a `Site` (module_utils/_pages/site.py): all routes, and which of them reach a tier."""
+    routes = []
+    for name, entry in catalog.items():
+        for route in entry["routes"]:
+            is_own = name == tier and not (route["redirect"] or route["hidden"])
+            host = "" if route["host"] == domain else route["host"]
+            routes.append({**{key: route[key] for key in ("path", "exact", "strip")}, "host": host, "own": is_own})
+    return {"domain": domain, "routes": routes}
+
+
 def backend_of(entry: Entry, address: t.Callable[[str], str], overrides: Overrides) -> Backend:
     name = entry["backend"]["name"] or entry["name"]
     given = {**entry["backend"], "slots": entry["update"]["slots"], **overrides.get(name, {})}

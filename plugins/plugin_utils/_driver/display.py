@@ -30,6 +30,7 @@ def measurement(report: Values) -> dict[str, object] | None:
     kinds = [kind for kind in report["kinds"] if not kind["unmeasured"]]
     counts = {key: sum(kind[key] for kind in kinds) for key in ("requests", "failed", "announced")}
     page = os.path.abspath(os.path.join(report["directory"], "report.html"))
+    counts["visitors"] = report.get("visitors")
     return {"measured": bool(kinds), **counts, "remarks": remarks_in(report), "report": page}
 
 
@@ -45,7 +46,8 @@ def measured(report: Values) -> list[str]:
     counted = f"{found['failed']} of {found['requests']} that the probe sent" if found["measured"] else "not measured"
     if found["announced"]:
         counted += f", {found['announced']} of them in the announced outage"
-    result = f"Failed requests: {counted}. Report: {os.path.relpath(str(found['report']))}"
+    sentences = [f"Failed requests: {counted}.", report.get("visitors_text", "")]
+    result = " ".join([*filter(None, sentences), f"Report: {os.path.relpath(str(found['report']))}"])
     return list(filter(None, [" ".join(remarks_in(report)), result]))
 
 
@@ -147,7 +149,7 @@ class Display:
             self.show_step(at, bool(at.step.step) and self.timeline.begin(self.place_of(at), name))
             return
         # The report has the evidence of a canary that has passed.
-        notes = () if self.is_short and isinstance(at.step, steps.LocalCanary) else result.get("notes", ())
+        notes = () if self.is_short and isinstance(at.step, (steps.Gate, steps.Pages)) else result.get("notes", ())
         for line in [*result.get("said", ()), *notes]:
             self.say(line)
         if isinstance(at.step, steps.End):

@@ -41,6 +41,8 @@ Work = t.Callable[[], Answer]
 # Seconds between two lines about a call that takes long.
 SILENCE = 15
 AUDIT = "logger --tag platform-audit --priority authpriv.notice --size 8192"
+# An interrupted run does not wait for these modules, nor for a gate.
+LEFT_RUNNING = ("release", "app_command", "_app_pages")
 # These steps leave nothing behind.
 TEMPORARY = (steps.Begin, steps.Silence, steps.Backups)
 
@@ -116,7 +118,7 @@ class Driver:
             is_taking = call.module == "rollout_lock" and call.arguments["state"] == "taken"
             if is_taking and (taken := LockAnswer(future.result())).held:
                 self.engine.note_lock(taken)
-            elif call.module and not call.module.endswith("_gate") and call.module not in ("release", "app_command"):
+            elif call.module and not call.module.endswith("_gate") and call.module not in LEFT_RUNNING:
                 # A drain that is on its way must not arrive after the repair.
                 concurrent.futures.wait([future], SILENCE if call.module != "haproxy_server" else None)
         self.waiting = {}
@@ -251,7 +253,7 @@ class Driver:
             return self.probe.starter()
         if do == "baseline":
             return functools.partial(self.read_clock, self.probe.baseline(hosts_change))
-        return self.probe.stopper(**self.evidence())
+        return self.probe.stopper(self.engine.visitors, **self.evidence())
 
     def evidence(self) -> Answer:
         """Returns the variables from which the probe's report draws the timeline."""

@@ -54,7 +54,7 @@ def inspect(site: Site, online: bool) -> dict[str, list[str]]:
     roots = {host: {"root": site.value("platform_root", host=host)} for host in hosts}
     drifting = site.ask_hosts(hosts, lambda host, session: session.module("converged", roots[host]))
     for host in hosts:
-        site.session(host).preload("preflight", "rollout_lock", "release", "app_gate", "cleanup")
+        site.session(host).preload("preflight", "rollout_lock", "release", "app_gate", "_app_pages", "cleanup")
     validation = validation_of(site.controller.variables(site.hosts[0]), site.inventory.loader)
     checked = plain(validation.of_inventory(online=online))
     if not checked["error_count"]:

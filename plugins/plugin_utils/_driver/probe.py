@@ -55,8 +55,10 @@ class Probe:
         own = self.site.run
         return self.site.of_run("probe", __probe_outcome=own.verdict(), __probe_turns=own.record.times, **variables)
 
-    def stopper(self, **variables: object) -> t.Callable[[], Answer]:
+    def stopper(self, visitors: t.Sequence[object] = (), **variables: object) -> t.Callable[[], Answer]:
+        """Returns what ends the client and writes the report. ``visitors`` has the counts of the edge's hosts."""
         question = {**run.recall("probe")["plan"], **plain(self.for_report(**variables).variables["__probe_question"])}
+        question["visitors"] = list(visitors)
 
         def stop() -> Answer:
             problem = self.stop()

@@ -32,7 +32,7 @@ IGNORED = re.compile(
     r"|(platform_update|registry_build)_.*|backup_example_image"
 )
 # The keys of an application that only its own release reads.
-OWN_KEYS: tuple[str, ...] = (*STEP_COMMANDS, "probe_session", "replicas")
+OWN_KEYS: tuple[str, ...] = (*STEP_COMMANDS, "probe_session", "changed_pages", "replicas")
 OWN_KEYS += ("image", "build", "env", "secrets", "secret_files", "files", "command", "entrypoint", "before_deploy")
 # Certificates are checked this often in the time between their renewal and their expiry: by default once a day.
 CHECKS_PER_RENEWAL = 30

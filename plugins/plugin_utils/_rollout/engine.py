@@ -96,8 +96,9 @@ class Engine:
     gone: t.Container[str] = ()
     # Whether roles stage all members, so that Ansible shows the differences.
     shows_differences: bool = False
-    # For the report: the end of each host's journal, and what the probe has measured.
+    # For the report: the end of each host's journal, what visitors got from each edge, and what the probe has measured.
     journals: dict[str, str] = dataclasses.field(default_factory=dict)
+    visitors: list[Json] = dataclasses.field(default_factory=list)
     report: Json = dataclasses.field(default_factory=dict)
     warnings: list[str] = dataclasses.field(default_factory=list)
 
@@ -527,11 +528,17 @@ class Engine:
         def read_journal(host: str) -> Calls[None]:
             self.journals[host] = Answer((yield on(host, calls.read_journal(self.root_of(host))))).output
 
+        def count_visitors(host: str) -> Calls[None]:
+            since = kinds.PagesArguments(since=self.run.rollout["started"])
+            answer = yield from ask(kinds.Pages(state="counted", root=self.root_of(host), details=since, host=host))
+            self.visitors += filter(None, [answer.result.get("observed")])
+
         if not self.run.record.prober:
             return
         away = {*self.run.silent(), *self.run.record.silent}
-        witnesses = [host for host in self.run.witnesses() if host in self.everybody]
-        yield Together([read_journal(host) for host in witnesses if host not in away])
+        witnesses = [host for host in self.run.witnesses() if host in self.everybody and host not in away]
+        edges = [host for host in self.run.edges() if host in witnesses]
+        yield Together([*map(read_journal, witnesses), *map(count_visitors, edges)])
         answer = yield from ask(kinds.Probe(do="stop"))
         if answer.failed:
             self.problem(f"What users noticed is not known: {answer.message}")

@@ -15,6 +15,9 @@ result_backend = "db+postgresql://" + os.environ["DATABASE_URL"].partition("://"
 """
 # A mistake that leaves /healthcheck working. It logs an error only for a request, and none for Flower's timers.
 BREAK_THE_WRITES = """RUN echo 'task_compression = "unknown"' >> celeryconfig.py"""
+# Another one, with which all paths but /healthcheck get 404.
+LOSE_THE_PAGES = """RUN echo 'from flower.urls import handlers' >> flowerconfig.py \\
+    && echo 'handlers[:] = [each for each in handlers if "Healthcheck" in repr(each)]' >> flowerconfig.py"""
 TASKS = """import os, pathlib, sys
 import celery, psycopg2, redis
 

@@ -7,11 +7,12 @@ With E2E_CONTAINERD_STORE=1 a host of its own builds the images, in containerd's
 
 import contextlib
 import json
+import re
 
 import pytest
 
 from harness import containerd_store, notes_site, one_host, runner_host, support, visitors
-from harness.notes_program import BREAK_THE_WRITES
+from harness.notes_program import BREAK_THE_WRITES, LOSE_THE_PAGES
 
 pytestmark = pytest.mark.long
 
@@ -65,6 +66,7 @@ def test_a_release_of_the_site_and_its_worker(journey):
         shown = journey.said("deploy")
     assert len(shown.splitlines()) <= 12, shown
     assert "Running Ansible" not in shown and "Failed requests: 0 of" in shown, shown
+    assert re.search(r"Visitors: [1-9]\d+ requests, 0 with 5xx, 0 with 4xx", shown), shown
     assert (journey.version(), journey.version("worker")) == (version, version)
 
 
@@ -85,6 +87,15 @@ def test_a_release_that_fails_only_writes_is_rolled_back_by_the_canary(journey):
     assert [failure for failure in writes.failures if ": 500 " not in failure] == []
     with journey.unnoticed("after a failed canary"):
         assert journey.version() == before
+
+
+def test_a_release_that_answers_404_reaches_no_visitor(journey):
+    before = journey.version()
+    journey.commit(LOSE_THE_PAGES)
+    with journey.unnoticed("a release that has lost its pages"):
+        shown = journey.refused("deploy", "web")
+    assert "Failed and rolled back" in shown and "GET /: status 404" in shown and "changed_pages: [" in shown, shown
+    assert journey.version() == before
 
 
 def test_the_next_run_finishes_what_a_killed_controller_began(journey):

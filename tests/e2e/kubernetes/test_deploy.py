@@ -78,6 +78,13 @@ def test_a_crashing_image_is_rolled_back():
     assert lab.pods("httpbin", "name") == before
 
 
+def test_a_release_that_answers_404_is_rolled_back():
+    assert {visitors.ask("/json")[0] for _visit in range(5)} == {200}
+    run = update("pages", httpbin(env={"PREFIX": "/moved"}, health="/moved/get", probe=None))
+    assert run.code != 0 and "GET /json: status 404" in run.text and "was rolled back" in run.text
+    assert environment()["HTTPBIN_ENV_VERSION"] == NEW
+
+
 def test_an_image_that_the_nodes_cannot_pull_is_rolled_back():
     """Validation refuses an image that the registry does not list. This one is listed, but the nodes do not trust the registry meanwhile."""
     app_images.IMAGES["go-httpbin:missing"] = {"VERSION": NEW, "MAX_DURATION": "59s"}

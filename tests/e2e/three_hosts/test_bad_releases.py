@@ -15,7 +15,8 @@ import http.server, os, threading
 FAULT = os.environ["FAULT"]
 class Handler(http.server.BaseHTTPRequestHandler):
     def answer(self):
-        self.send_response(500 if (FAULT, self.command) == ("writes", "POST") else 200)
+        status = {("writes", "POST"): 500, ("forbidden", "POST"): 403, ("pages", "GET"): 404}.get((FAULT, self.command))
+        self.send_response(status if status and self.path != "/up" else 200)
         self.end_headers()
         self.wfile.write(FAULT.encode())
     do_GET = do_POST = answer
@@ -56,6 +57,14 @@ def test_a_good_release_serves_on_both_members():
 
 def test_a_release_that_fails_only_writes_is_rolled_back():
     assert "APP_CANARY_ERRORS" in refused("writes")
+
+
+def test_a_release_that_answers_404_reaches_no_visitor():
+    assert "GET /two/: status 404" in refused("pages")
+
+
+def test_a_release_that_refuses_only_writes_is_rolled_back():
+    assert 'changed_pages: ["/two/note"]' in refused("forbidden")
 
 
 def test_a_release_that_crashes_after_its_first_checks_is_rolled_back():

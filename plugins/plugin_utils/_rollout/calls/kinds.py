@@ -200,6 +200,30 @@ class AskGate(MemberCall, module="app_gate"):
     beside_seconds: float | None = None
 
 
+class PagesArguments(t.TypedDict, total=False):
+    """Describes the change of a member from the release ``old`` to ``new``. ``since`` alone is for `counted`."""
+
+    tier: str
+    old: str
+    new: str
+    # A killed run has begun it.
+    unfinished: bool
+    member: t.Mapping[str, str]
+    slots: t.Mapping[str, int]
+    # The name of its pods in the edge's HAProxy.
+    backend: str
+    site: Json
+    settings: Json
+    seconds: float
+    since: float
+
+
+class Pages(TypedCall, module="_app_pages"):
+    state: str
+    root: str
+    details: PagesArguments
+
+
 class Diagnose(MemberCall, module="diagnostics", fetch=True):
     told_json: str
 

@@ -157,11 +157,13 @@ class Inputs(Variables):
 
     def application(self, name: str) -> calls.Application:
         if name not in self.applications:
-            keys = {*SHAPING, "drain_seconds", "before_deploy_seconds"}
+            keys = {*SHAPING, "drain_seconds", "before_deploy_seconds", "changed_pages"}
             app, hosts = self.deployed.applications.read(name, keys), self.catalog[name]["hosts"]
             found = dict(zip(hosts, self.addresses(hosts), strict=True))
             seconds = app["drain_seconds"], app["before_deploy_seconds"]
-            self.applications[name] = calls.Application(found, *seconds, bool(app["tcp_ports"]))
+            pages = {key: app["test_release"][key] for key in ("exclude", "include")}
+            pages["changed"] = app["changed_pages"]
+            self.applications[name] = calls.Application(found, *seconds, bool(app["tcp_ports"]), pages)
         return self.applications[name]
 
     def addresses(self, hosts: t.Sequence[str]) -> list[str]:

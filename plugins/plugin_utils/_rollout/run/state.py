@@ -125,6 +125,10 @@ class Run:
     def present(self, tier: str) -> list[str]:
         return [host for host in self.catalog[tier]["hosts"] if host not in self.off]
 
+    def edges(self) -> list[str]:
+        """Returns the hosts of the edge that are not off."""
+        return [host for name, entry in self.catalog.items() if entry["kind"] == "edge" for host in self.present(name)]
+
     def left_behind(self, tier: str) -> list[str]:
         """Returns the members that stay stopped during a rollback, because they lack its release."""
         members = {host: self.staged(tier, host) for host in self.present(tier)} if self.back_to else {}

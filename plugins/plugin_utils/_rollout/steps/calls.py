@@ -20,7 +20,7 @@ from ..calls.requests import CONTROLLER, Call
 from ..model import BACK, DRY_RUN, MAINTENANCE, OLDER, RESTART, HostStep, Json, Rollout, Staged
 from ..run.state import Run
 from ..turns import outcome, points
-from . import steps
+from . import pages, steps
 from .context import Application, Context, Settings, Unresolved, settings_of
 
 __all__ = ["CONTROLLER", "Application", "Call", "Context", "Unresolved"]
@@ -41,6 +41,8 @@ def of(at: HostStep, context: Context) -> t.Sequence[Call]:
             return [switch(at, step, context)]
         case steps.Gate():
             return gate(at, step, context)
+        case steps.Pages():
+            return pages.calls_of(at, step, context)
         case steps.Drain():
             return drain(at, step, context)
         case steps.Undrain():
@@ -230,7 +232,7 @@ def gate(at: HostStep, step: steps.Gate, context: Context) -> list[Call]:
         enough_requests=settings["platform_canary_requests"],
         canary=isinstance(step, steps.Canary) and not isinstance(step, steps.MeasuredCanary),
     )
-    if not isinstance(step, steps.LocalCanary):
+    if not steps.is_beside(step):
         return [asked]
     # The diagnostics come before the rollback and take some seconds, so a failed canary is drained at once.
     drains = drain_at_edges(at, context, [other_slot(old_slot(at, context.run))], 1, f"a failed canary on {at.host}")
@@ -274,8 +276,7 @@ def drain_at_edges(at: HostStep, context: Context, slots: t.Sequence[str], secon
 
 def at_edges(at: HostStep, run: Run, call: kinds.Drain | kinds.Undrain) -> list[Call]:
     """Returns the call for each edge host. One that cannot be reached finds out by its own checks."""
-    edges = [entry["name"] for entry in run.catalog.values() if entry["kind"] == "edge" and call.servers]
-    return [dataclasses.replace(call, host=host, dry=at.step.dry) for edge in edges for host in run.present(edge)]
+    return [dataclasses.replace(call, host=host, dry=at.step.dry) for host in run.edges() if call.servers]
 
 
 def in_proxies(at: HostStep, context: Context, slots: t.Iterable[str], argument: str) -> list[Call]:

@@ -23,6 +23,7 @@ class Settings(t.TypedDict, total=False):
     groups: t.Mapping[str, list[str]]
     inventory_dir: str
     platform_name: str
+    platform_domain: str
     platform_root: str
     platform_pki_dir: str
     platform_restart: str
@@ -63,6 +64,8 @@ class Application(t.NamedTuple):
     drain_seconds: int
     before_deploy_seconds: int
     has_tcp_ports: bool
+    # The patterns of the pages that are `changed` on purpose, and those to `exclude` from a replay or `include`.
+    pages: Json
 
 
 class Context(t.Protocol):

@@ -12,7 +12,7 @@ from ..calls.requests import CONTROLLER, Asks, Call, ask
 from ..model import HostStep, Json, Result
 from ..run.record import Record
 from ..turns import outcome, points
-from . import steps
+from . import pages, steps
 from .calls import Unresolved, picked
 
 
@@ -49,7 +49,10 @@ def perform(at: HostStep, calls: t.Iterable[Call]) -> Asks[Result]:
     found = Result(silent=silent, said=said, ids=ids, changed=any(each.get("changed") for each in answers))
     if failed:
         return {**failed[0], **found, "failed": True, "msg": outcome.Failure({"results": failed}).cause}
-    if isinstance(at.step, steps.LocalCanary) and answers:
+    if isinstance(at.step, steps.Pages):
+        found["notes"] = pages.lines_of(at, answers, "evidence")
+        found["said"] += pages.lines_of(at, answers, "remark")
+    if steps.is_beside(at.step) and answers:
         canary = f"{at.step.tier} on {at.host}, canary of {round(answers[0]['elapsed'])} s"
         found["notes"] = [f"{canary}: {answers[0]['observed']['evidence']}"]
     return {**answers[0], **found} if answers else found

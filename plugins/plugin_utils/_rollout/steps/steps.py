@@ -99,10 +99,11 @@ class Gate(Asking):
 
 
 class Canary(Gate):
-    """Compares the member with those that still have the old release."""
+    """Compares the member with those that still have the old release, and with that release ``beside`` it."""
 
     name = "canary"
     activity = "comparing the new release with the old one"
+    beside: bool = False
 
 
 class MeasuredCanary(Canary):
@@ -114,6 +115,14 @@ class LocalCanary(Gate):
 
     name = "local_canary"
     activity = "comparing the new release with the old one"
+
+
+class Pages(Step):
+    """Compares an application's pages with those of its old release. The module _app_pages explains the states."""
+
+    name = "compare pages"
+    activity = "comparing its pages with those of the old release"
+    state: t.Literal["sampled", "replayed", "watched"]
 
 
 class SmokeTest(Asking):
@@ -275,6 +284,11 @@ class Report(Step):
 class End(Report):
     name = "record the outcome"
     outcome: Outcome | t.Literal[""] = ""
+
+
+def is_beside(step: Step) -> bool:
+    """Tells whether a step compares two releases that both take requests on one host."""
+    return isinstance(step, LocalCanary) or (isinstance(step, Canary) and step.beside)
 
 
 def from_dict(given: Values) -> Step:

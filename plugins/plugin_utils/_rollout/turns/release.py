@@ -11,7 +11,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._gate.contract import AFTER, BEFORE
-from ....module_utils._release.model import RELOAD
+from ....module_utils._release.model import RELOAD, SLOTS
 from ..._apps.tier import ROLE
 from ..calls.answers import Answer
 from ..model import BACK, FORWARD, MEMBER, OLDER, REVERT, Entry, HostStep, Json, Outcome, Result, Staged, Turn
@@ -71,20 +71,35 @@ def retire(entry: Entry) -> Step:
     return step(steps.Retire, entry, "drain", hook="retire" if entry["remote"] else "")
 
 
-def member_steps(entry: Entry, staged: Staged, way: str, together: bool = False, canary: str = "") -> list[Step]:
-    """Returns a member's steps. ``canary`` is PEERS, LOCAL or empty. Those that restart ``together`` do not drain."""
+def member_steps(
+    entry: Entry,
+    staged: Staged,
+    way: str,
+    together: bool = False,
+    canary: str = "",
+    compares: bool = False,
+) -> list[Step]:
+    """Returns a member's steps. ``canary`` is PEERS, LOCAL or empty. Those that restart ``together`` do not drain.
+
+    A member that ``compares`` is the first to get a release, which is held to the pages of the old one.
+    """
     reloads = staged["state"] == RELOAD
     after = After(phase=AFTER, since="switch" if entry["gate"]["not_before"] else "", reloads=reloads)
     lock, start = steps.Lock(), switch(entry, way, "switch")
     gate = hook(steps.Gate, entry, "gate after", **after) if not reloads or entry["update"]["check_reload"] else []
     drain, undrain = hook(steps.Drain, entry, "drain", **after), hook(steps.Undrain, entry, "undrain")
+    first_answer = hook(steps.Gate, entry, "first answer", **after, once=True)
+    sample: list[Step] = [step(steps.Pages, entry, state="sampled")] if compares else []
+    replay = [*first_answer, step(steps.Pages, entry, "replay", state="replayed")] if compares else []
+    # Without the old release beside it, visitors' answers are compared with those that they got before.
+    history: list[Step] = [step(steps.Pages, entry, "canary", state="watched")] if compares else []
     watch = []
     if way == FORWARD and canary == PEERS:
         measured = step(steps.MeasuredCanary, entry, "canary", hook=file_of(steps.Gate, entry), **after)
         watch = hook(steps.Canary, entry, "canary", **after) or [measured]
     elif way == FORWARD and canary == LOCAL:
         # It is the gate too, since visitors reach the new release as soon as it is ready.
-        gate = hook(steps.LocalCanary, entry, "canary", **after)
+        gate, history = hook(steps.LocalCanary, entry, "canary", **after), []
 
     # After its own failure. What was drained before that serves again at once.
     if way == REVERT:
@@ -100,24 +115,32 @@ def member_steps(entry: Entry, staged: Staged, way: str, together: bool = False,
     if not staged.get("starts_first"):
         silence = step(steps.Silence, entry, state="made")
         spare = [silence, *hook(steps.Gate, entry, "gate before", phase=BEFORE), *drain]
-        return [lock, *([] if together else spare), start, *gate, *watch, *undrain]
+        rest = [*replay, *undrain, *gate, *watch, *history] if compares else [*gate, *watch, *undrain]
+        return [lock, *sample, *([] if together else spare), start, *rest]
 
-    starting = [start]
+    starting = [start, *replay]
     # A killed run has left a release that serves in the slot which is needed now.
-    if way != BACK and entry["role"] == ROLE and (slot := staged.get("slot_to_drain")):
+    slot = staged.get("slot_to_drain") if way != BACK else ""
+    # No visitor reaches the new release before the replay has ended, unless a killed run has started it.
+    if compares and not (slot or staged.get("unfinished")):
+        slot = SLOTS[staged.get("slot") == SLOTS[0]]
+    if slot and entry["role"] == ROLE:
         emptied = hook(steps.Drain, entry, slot=slot)
-        starting = [*emptied, start, *hook(steps.Undrain, entry, slot=slot, old_only=True)]
+        starting = [*emptied, *starting, *hook(steps.Undrain, entry, slot=slot, old_only=True)]
 
     # A rollback: the bad release leaves the traffic as soon as the old one is healthy, and stops once that has lasted.
     if way in (OLDER, BACK) and drain:
-        first_answer = hook(steps.Gate, entry, "first answer", **after, once=True)
         return [lock, *starting, *first_answer, *drain, *gate, retire(entry), *undrain]
 
-    # Start first. The canary is watched with its full load, while the old release can still take over.
+    # Start first. The canary is watched while the old release can still take over.
     smoke_test = hook(steps.SmokeTest, entry, "gate after", **after) if way == FORWARD else []
     if way == FORWARD and "smoke_test" in entry["hooks"]:
         smoke_test = [step(steps.SmokeTest, entry, "gate after", hook="smoke_test" if entry["remote"] else "")]
-    return [lock, *starting, *gate, *smoke_test, *drain, *watch, retire(entry), *undrain]
+    watching = [*drain, *watch, *history]
+    # Both releases get the same visitors, so a change of the visitors is not taken for one of the release.
+    if compares and canary == PEERS and steps.Canary.name in entry["hooks"]:
+        watching = [*hook(steps.Canary, entry, "canary", **after, beside=True), *drain]
+    return [lock, *sample, *starting, *gate, *smoke_test, *watching, retire(entry), *undrain]
 
 
 class Taker:
@@ -173,8 +196,8 @@ class Taker:
         # If the old release may be drained, the new one stays: it may be all that serves there.
         if decision.revert and is_undrained and self.turn.revert:
             # Its requests end before it is stopped. It is removed even if this fails.
-            for step in self.turn.withdraw if switched.get("slot") else ():
-                yield from self.do(dataclasses.replace(step, slot=switched["slot"]))
+            for step in self.turn.withdraw if switched.get("slot") or not self.turn.replaces else ():
+                yield from self.do(dataclasses.replace(step, slot=switched.get("slot", "")))
             self.turn = self.turn.revert
             self.earlier.pop(steps.Switch.name, None)
             yield from self.take()

@@ -8,7 +8,7 @@ import typing as t
 
 from ....module_utils._gate.contract import BEFORE, FINAL, PREFLIGHT
 from ....module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
-from ..._apps.tier import ROLE
+from ..._apps.tier import PAGES, ROLE
 from ..._catalog.probes import is_new
 from ..desired.adoption import images_of
 from ..model import BACK, CHORE, CLUSTER, DRY_RUN, FORWARD, MEMBER, MIGRATION, OLDER, RESTART, REVERT, START, Entry, PlannedTier, Staged, Target, Turn
@@ -57,10 +57,12 @@ def member_turn(run: Run, tier: str, staged: Members, taken: list[Step], way: st
     # It keeps `always`, and so ends what the failed turn has begun.
     back = release.member_steps(entry, first, REVERT)
     revert = dataclasses.replace(found, steps=back, way=REVERT, seen=[*seen, *staged], undrain=undrain)
-    if any(isinstance(step, steps.LocalCanary) for step in taken):
-        undrain = hook(steps.Undrain, entry, hurried=True, unchecked=True, old_only=True)
+    compares = any(isinstance(step, steps.Pages) for step in taken)
     replaces = bool(first.get("starts_first")) and first["state"] != RELOAD
-    if replaces and entry["role"] == ROLE and steps.Drain.name in entry["hooks"]:
+    # A release that has failed a comparison gets no further visitor.
+    if (compares and replaces) or any(map(steps.is_beside, taken)):
+        undrain = hook(steps.Undrain, entry, hurried=True, unchecked=True, old_only=True)
+    if (replaces or compares) and entry["role"] == ROLE and steps.Drain.name in entry["hooks"]:
         found = dataclasses.replace(found, withdraw=[release.step(steps.Drain, entry, unchecked=True)])
     return dataclasses.replace(found, undrain=undrain, replaces=replaces, revert=None if way == BACK else revert)
 
@@ -104,7 +106,9 @@ def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool)
     is_watched = False
     for host, told in staged.items():
         canary = canary_of(planned, host)
-        taken = release.member_steps(entry, told, way, together or is_down(planned), canary)
+        is_first = way == FORWARD and is_other_release(told) and not (is_watched or told.get("only_scales"))
+        compares = is_first and PAGES in entry["hooks"]
+        taken = release.member_steps(entry, told, way, together or is_down(planned), canary, compares)
         lasting = not groups and way == FORWARD and has_unwatched(run, tier, staged)
         brief = not together and (is_watched or (way == FORWARD and canary == release.PEERS))
         taken = with_gate_times(taken, lasting, brief)
@@ -201,12 +205,22 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     # Members that have each started beside a running one have just passed their own gates, and form no cluster.
     once = planned["starts_first"] and set(planned["roll"]) == set(answering) and not entry["remote"]
     final = hook(steps.Gate, entry, phase=FINAL, once=once)
-    found = [dataclasses.replace(whole, steps=[steps.Lock(), *configure, *final])]
+    found = [dataclasses.replace(whole, steps=[steps.Lock(), *configure, *final, *missed_comparison(run, tier)])]
     migrate = migration(run, entry, "migrate", vital=True)
     # Members outside --limit may still run the old release.
     if migrate and not run.is_limited(tier):
         found.append(dataclasses.replace(whole, kind=MIGRATION, steps=[points.LOCK, *migrate]))
     return found
+
+
+def missed_comparison(run: Run, tier: str) -> list[Step]:
+    """Returns the steps that compare a release which a killed run has started in place of the old one."""
+    entry, planned, host = run.catalog[tier], run.plan["tiers"][tier], run.answering(tier)[0]
+    staged = run.staged(tier, host)
+    is_left = host not in [*planned["new"], *planned["roll"]] and is_unchecked(staged) and not run.back_to
+    if PAGES not in entry["hooks"] or staged.get("starts_first") or not is_left:
+        return []
+    return [release.step(steps.Pages, entry, state="replayed"), release.step(steps.Pages, entry, state="watched")]
 
 
 def take_late(run: Run, own: dict[str, list[Turn]]) -> dict[str, list[Turn]]:

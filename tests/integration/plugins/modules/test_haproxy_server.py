@@ -180,6 +180,12 @@ def test_nothing_is_drained_before_another_server_is_healthy(edge: Edge):
     assert edge.who() == {"b"}
 
 
+def test_a_server_that_takes_over_gets_its_load_back(edge: Edge):
+    edge.set("drained", "api/b")
+    edge.set("drained", "api/a", instead=["api/b"])
+    assert edge.who() == {"b"}
+
+
 def test_a_dead_run_is_repaired_and_the_drain_of_a_person_is_kept(edge: Edge):
     Haproxy(str(edge.socket), Journal("/nowhere")).ask("set server api/b state drain")
     assert not edge.set("drained", "api/b")["changed"]

@@ -2,16 +2,18 @@
 """Which lines of the edge's log become requests of a release test, and what their answers mean."""
 
 import collections
+import json
 import random
 import string
 import uuid
 
 import pytest
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages import choice, edge_log
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages.site import Site
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import copy_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import visits
 from ansible_collections.novacorrente.platform.programs.copies import verdict
-from ansible_collections.novacorrente.platform.programs.ops import visited_pages
 
 ROUTES = [
     {"host": host, "path": path, "own": own, "strip": path == "/old/", "exact": False}
@@ -22,9 +24,11 @@ VISIT = {"method": "GET", "status": 200, "upstream_status": "200", "agent": "Fir
 
 def asked(paths, settings=True, **entry):
     settings = copy_keys.test_release(settings)
-    pages = (visited_pages.page_of({**VISIT, "path": path, **entry}, ROUTES, settings) for path in paths)
-    found = visited_pages.most_visited(collections.Counter(filter(None, pages)), settings["pages"])
-    return [request["path"] for request in visits.joined([*found, *found], settings["pages"])]
+    log = "\n".join(json.dumps({**VISIT, "path": path, **entry}) for path in paths)
+    pages = (choice.page_of(each, ROUTES, settings) for each in edge_log.entries_in(log))
+    found = choice.most_visited(collections.Counter(filter(None, pages)), settings["pages"])
+    joined = visits.joined([*found, *found], settings["pages"])
+    return [Site("a.org", ROUTES).target_of(page["url"]).inner_path for page in joined]
 
 
 @pytest.mark.parametrize(
@@ -92,7 +96,7 @@ def checked(status, size=1000):
         (302, (404,), 302, ["PAGE_FAILED"], "302 -> 404"),
         (200, (429,), 200, [], "200 -> 429"),
         (200, (200, 10), 200, [], "1000 -> 10 bytes"),
-        (500, (500,), 500, [], "1 that the old release fails"),
+        (500, (500,), 500, [], "1 that the old release fails in the copy: GET /a: bad"),
         (200, (200,), 0, ["ROLLBACK_UNSAFE"], "the old release fails GET /a"),
     ],
 )

@@ -8,9 +8,11 @@ import dataclasses
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
-from ansible_collections.novacorrente.platform.plugins.module_utils._gate import app, container, pages
+from ansible_collections.novacorrente.platform.plugins.module_utils._gate import app, container
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.app import Check, Proxy, Replica, Snapshot
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import Earlier, Evaluation, Question
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages import tables
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages.counts import Count
 
 RUNNING = container.Container("app", "web-app-1", "running", created=1.0, started=1.0, health="healthy")
 OK = Check(True, "L7OK", 200, seconds=30)
@@ -102,7 +104,7 @@ def test_the_final_gate_wants_every_host_to_take_requests():
 
 
 def counting(by_page, requests=0, errors=0):
-    counts = None if by_page is None else {name: pages.Count(*count) for name, count in by_page.items()}
+    counts = None if by_page is None else {name: Count(*count) for name, count in by_page.items()}
     return dataclasses.replace(READY, by_page=counts, requests=requests, errors=errors)
 
 
@@ -177,7 +179,10 @@ def test_nothing_is_rolled_back_to_a_release_that_takes_no_requests():
 
 def test_the_table_of_the_proxy_is_read():
     table = "# table: app, type: string, size:2000, used:1\n0x55d0: key=GET:/a\\=b use=0 exp=3599 shard=0 gpc0=7 gpc1=2\n\n"
-    assert (pages.parse(table), pages.parse("No such table\n")) == ({"GET:/a\\=b": (7, 2)}, None)
+    refusals = "# table: refusals, type: string\n0x55d0: key=GET:/a\\=b use=0 exp=3599 shard=0 gpc0=1\n\n"
+    assert (tables.pages_in(table + refusals), tables.pages_in("No such table\n")) == ({"GET:/a\\=b": (7, 2, 1)}, None)
+    # The proxy of an earlier version may have refused them all.
+    assert tables.pages_in(f"{table}No such table\n") == {"GET:/a\\=b": (7, 2, 5)}
 
 
 def has_evidence(new, old=None, wanted=100, peers=None):

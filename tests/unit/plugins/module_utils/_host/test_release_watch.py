@@ -9,6 +9,9 @@ import pytest
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import release_watch
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.release_watch import Sight, Watch
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages.baseline import Baseline
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages.counts import Count
+from ansible_collections.novacorrente.platform.plugins.module_utils._pages.intent import Intent
 from ansible_collections.novacorrente.platform.programs.watch import new_releases
 from ansible_collections.novacorrente.platform.programs.watch.healing import Record
 
@@ -43,6 +46,25 @@ def test_what_is_reported(checks, reported):
     for now, sight in checks:
         watch = release_watch.updated(watch, sight, now)
     assert watch.reported(checks[-1][0]) == reported
+
+
+@pytest.mark.parametrize(
+    ("pages", "declared", "reported"),
+    [
+        pytest.param({"POST:/pay": (9, 0, 9)}, [], ("refuses",), id="a write that is refused"),
+        pytest.param({"POST:/pay": (9, 0, 9)}, ["/pay"], (), id="on purpose"),
+        pytest.param({"POST:/pay": (9, 9, 0)}, [], ("errs",), id="errors that the total hides"),
+        pytest.param({"GET:/wp.php": (900, 0, 900), "GET:/me": (90, 0, 50)}, [], (), id="refusals as before"),
+        pytest.param({"probe:/": (30, 30, 0)}, [], (), id="the replay of a cold release"),
+    ],
+)
+def test_the_pages_are_compared_with_the_release_before(pages, declared, reported):
+    old = {"GET:/": Count(5000), "GET:/me": Count(400, 0, 200), "POST:/pay": Count(60)}
+    new = {"GET:/": Count(900), **{name: Count(*count) for name, count in pages.items()}}
+    sight = Sight("s2", NEW, requests=1000, errors=sum(count.errors for count in new.values()))
+    sight = release_watch.with_pages(sight, new, Baseline(counts=old, intent=Intent(declared)))
+    watch = release_watch.updated(release_watch.updated(Watch(), QUIET[0][1], OLD), sight, NEW + 65)
+    assert watch.reported(NEW + 65) == reported
 
 
 def record_as_good(root, name, moment):

@@ -127,7 +127,7 @@ def test_another_number_of_containers_needs_no_migration_and_no_canary():
         planned = turns.forward(platform_of("one host", staged).run)
         return {step.name for (turn,) in planned for step in turn.steps}
 
-    assert names(STAGED) - names({**STAGED, "only_scales": True}) == {"migrate", "local_canary"}
+    assert names(STAGED) - names({**STAGED, "only_scales": True}) == {"migrate", "compare pages", "local_canary"}
 
 
 def test_tasks_get_the_rest_of_a_turn_from_the_results_so_far():
@@ -137,8 +137,9 @@ def test_tasks_get_the_rest_of_a_turn_from_the_results_so_far():
     def titles(*earlier):
         return [item["title"].partition(": ")[2] for item in by_ansible.items_of(turn, "a", earlier, turn.who, False)]
 
-    assert titles() == ["renew the lock", "switch", "local_canary", "drain", "retire", "undrain", "record the outcome"]
-    failed = ({}, {"slot": "b"}, {"failed": True})
+    started = ["renew the lock", "compare pages", "drain", "switch", "first answer", "compare pages", "undrain"]
+    assert titles() == [*started, "local_canary", "drain", "retire", "undrain", "record the outcome"]
+    failed = ({}, {}, {}, {"slot": "b"}, {"failed": True})
     revert = ["renew the lock", "switch", "undrain", "gate after", "record the outcome"]
     assert titles(*failed) == ["record the outcome", "diagnose", "undrain", "drain", *revert]
     assert titles(*failed, {}, {}, {"failed": True}) == ["record the problem"]

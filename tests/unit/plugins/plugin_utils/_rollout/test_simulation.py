@@ -5,7 +5,7 @@ import dataclasses
 
 import pytest
 import simulation
-from simulated_hosts import CRASHES, ERRS, FAIL, UNMIGRATED, UNREADY, Broken, Member
+from simulated_hosts import CRASHES, ERRS, FAIL, LOSES_PAGES, UNMIGRATED, UNREADY, Broken, Member
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import leave_alone
@@ -22,8 +22,9 @@ ROLLBACK = ""
 KILLS = ("kill", "kill after", "hang")
 AROUND = {"rollout_lock taken", "rollout_lock renewed", "rollout_lock released", "command", "app_gate preflight"}
 AROUND |= {"probe_program start", "probe_program baseline", "probe_program stop", "desired_state"}
-AROUND |= {"load_authority", "save_authority", "escrow", "report"}
+AROUND |= {"load_authority", "save_authority", "escrow", "report", "_app_pages counted"}
 DEPLOYS = {"inspect", "findings", "checkout", "push", "release staged", "app_command", "converged", "recipes"}
+DEPLOYS |= {"_app_pages sampled", "_app_pages replayed"}
 SWITCH = {"release active", "app_gate after", "haproxy_server drained", "haproxy_server ready"}
 PASSED = {"release retired", "app_gate final", "release proven"}
 
@@ -59,11 +60,21 @@ def test_every_fault_at_every_call(platform, wanted, covered):
         ("all commands", "new", "app_command"),
         ("stop first", "new", "alert_silence expired"),
         ("stop first", CRASHES, "release reverted"),
+        ("stop first", ERRS, "_app_pages watched"),
+        ("stop first", LOSES_PAGES, "release reverted"),
+        ("one host", LOSES_PAGES, "release reverted"),
         ("stop first", ROLLBACK, "app_gate before"),
     ],
 )
 def test_other_releases(platform, wanted, call):
     assert call in kinds_of(simulation.with_every_fault(platform, wanted))
+
+
+@pytest.mark.parametrize("platform", ["one host", "three hosts", "stop first"])
+def test_no_visitor_reaches_a_release_that_fails_the_replay(platform):
+    world = simulation.World(simulation.catalog_of(platform), ["web"] * (platform == "stop first"))
+    run = simulation.Attempt(world, 0).run(LOSES_PAGES)
+    assert run.rolls_back() and world.running() == world.ever_reached == {"old"} and world.is_tidy()
 
 
 @pytest.mark.parametrize("platform", ["one host", "three hosts"])

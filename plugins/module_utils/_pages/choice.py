@@ -1,7 +1,9 @@
+# Copyright: (c) 2026, Nova Corrente platform team
+# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Chooses the pages of an application that visitors ask most, one for each pattern. Pure.
 
-It runs on the edge's host, so that a path which may have a token goes nowhere else.
+It runs on the host that has counted them, so that a path which may have a token goes nowhere else.
 """
 
 from __future__ import annotations
@@ -13,20 +15,19 @@ import re
 import typing as t
 import urllib.parse
 
-from ...plugins.module_utils._base.files import Json
+from .._base.files import Json
+from .counts import STATIC
+from .site import Target, prefix_of, route_for
 
-# A new release gives such files other names.
-STATIC = re.compile(r".*\.(css|m?js|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|mp[34]|webm)", re.IGNORECASE)
 # Whatever follows one of these may be a token, even a short number or a word.
 BEFORE_TOKEN = re.compile(
     r"token|secret|passw|reset|recover|verif|confirm|activat|invit|subscri|magic|shar(e|ing)|session|login|sign|hook"
     r"|\b(o?auth|keys?|codes?|otp|pin|join|[a-z])\b"
 )
-CHANGES = re.compile(r"\b(log.?out|sign.?out|delete|remove)\b")
+CHANGES = re.compile(r"\b(log.?out|sign.?out|delete|remove|cancel|unsubscribe|cron)\b")
 LONGEST_WORD, LONGEST_PATH = 15, 300
 # More different names in one place stand for rows. The most visited ones may be pages of their own.
 MANY_NAMES, OWN_NAMES = 20, 3
-OWN_AGENTS = ("novacorrente-", "Blackbox")
 
 
 class Page(t.NamedTuple):
@@ -45,7 +46,7 @@ def is_word(text: str) -> bool:
 
 def is_plain(text: str) -> bool:
     """Whether it has only words and short numbers."""
-    parts = re.findall(r"[^-_.,+: ]+", text.removeprefix("@"))
+    parts = re.findall(r"[^-_.,+: ]+", re.sub("^@", "", text))
     has_few_digits = sum(map(str.isdigit, text)) <= 8
     return has_few_digits and all(is_word(part) or re.fullmatch(r"v?[0-9]+", part) for part in parts)
 
@@ -61,36 +62,28 @@ def harmless_query(logged: str) -> str:
     return urllib.parse.urlencode([(name, value) for name, value in urllib.parse.parse_qsl(logged) if is_plain(value)])
 
 
-def route_for(host: str, path: str, routes: t.Sequence[Json]) -> Json:
-    """As nginx chooses it. A route without a host takes the names that have no routes of their own."""
-    names = {route["host"] for route in routes if fnmatch.fnmatchcase(host, route["host"])}
-    site, found = host if host in names else max(names, key=len, default=""), []
-    for route in routes:
-        prefix = route["path"].rstrip("/")
-        is_below = path == route["path"] if route["exact"] else f"{path}/".startswith(f"{prefix}/")
-        if is_below and route["host"] == site:
-            found.append(route)
-    return max(found, key=lambda route: len(route["path"]), default={})
+def matches(path: str, patterns: t.Iterable[str]) -> bool:
+    return any(fnmatch.fnmatchcase(path, pattern) for pattern in patterns)
+
+
+def page_at(host: str, path: str, routes: t.Sequence[Json], settings: Json) -> Page | None:
+    """Returns the page if it is the application's own, and safe to ask. ``settings`` are its `test_release`."""
+    route = route_for(host, path, routes)
+    if not (route.get("own") and re.fullmatch(f"/[!-~]{{0,{LONGEST_PATH}}}", path)):
+        return None
+    label = host[: len(host) - len(route["host"]) + 1] if route["host"].startswith("*") else ""
+    is_page = is_harmless(path) and is_plain(label) and not STATIC.fullmatch(path)
+    if matches(path, settings["exclude"]) or not (is_page or matches(path, settings["include"])):
+        return None
+    return Page(host, path, "", prefix_of(route)) if re.fullmatch(r"[a-z0-9.-]+", host) else None
 
 
 def page_of(entry: Json, routes: t.Sequence[Json], settings: Json) -> Page | None:
-    """``entry`` is a line of the edge's log, and ``settings`` the application's `test_release`."""
-    path = entry["path"]
-    if entry["method"] != "GET" or entry["status"] not in (200, 304) or entry["agent"].startswith(OWN_AGENTS):
+    """Returns the page of a request in the edge's log, if the application has answered it."""
+    if entry["method"] != "GET" or entry["status"] not in (200, 304) or not entry["upstream_status"]:
         return None
-    route = route_for(entry["host"], path, routes)
-    if not (route.get("own") and entry["upstream_status"] and re.fullmatch(f"/[!-~]{{0,{LONGEST_PATH}}}", path)):
-        return None
-
-    def is_in(key: str) -> bool:
-        return any(fnmatch.fnmatchcase(path, pattern) for pattern in settings[key])
-
-    label = entry["host"].removesuffix(route["host"][1:]) if route["host"].startswith("*") else ""
-    is_page = is_harmless(path) and is_plain(label) and not STATIC.fullmatch(path)
-    if is_in("exclude") or not (is_in("include") or is_page):
-        return None
-    prefix = route["path"].rstrip("/") if route["strip"] else ""
-    return Page(entry["host"], path, harmless_query(entry.get("query", "")), prefix)
+    page = page_at(entry["host"], entry["path"], routes, settings)
+    return page and page._replace(query=harmless_query(entry.get("query", "")))
 
 
 def any_name(segment: str) -> str:
@@ -117,12 +110,15 @@ def patterns_of(visits: t.Mapping[Page, int]) -> dict[Page, str]:
     return {page: f"{'/'.join(parts)}?{re.sub('=[^&]*', '', page.query)}" for page, parts in segments.items()}
 
 
-def most_visited(visits: collections.Counter[Page], count: int) -> list[Json]:
-    """Each with the path that the application gets."""
+def most_visited(visits: collections.Counter[Page], count: int, fewest: int = 1) -> list[Json]:
+    """Returns ``count`` pages with at least the ``fewest`` visits, each with the path that the application gets."""
     patterns = patterns_of(visits)
     found: dict[str, Json] = {}
     for page, number in visits.most_common():
-        path = (page.path.removeprefix(page.prefix) or "/") + (f"?{page.query}" if page.query else "")
-        first = {"pattern": patterns[page], "host": page.host, "path": path, "visits": 0}
-        found.setdefault(patterns[page], first)["visits"] += number
+        target = Target(page.host, page.path + (f"?{page.query}" if page.query else ""), page.prefix)
+        if patterns[page] not in found and number >= fewest:
+            place = {"host": page.host, "path": target.inner_path, "url": f"https://{page.host}{target.path}"}
+            found[patterns[page]] = {"pattern": patterns[page], **place, "visits": 0}
+        if patterns[page] in found:
+            found[patterns[page]]["visits"] += number
     return sorted(found.values(), key=lambda each: -each["visits"])[:count]
