@@ -54,7 +54,7 @@ def test_a_common_page_that_is_removed_needs_the_printed_line(notes):
 
 def test_a_release_that_refuses_a_write_is_rolled_back(notes):
     assert {notes.site.visit("/shop/pay", user_project.DOMAIN, "POST", "")[0] for _visit in range(60)} == {200}
-    state(notes, "/catalog /pay")
+    state(notes, "/pay")
     with visited(notes):
         shown = notes.refused("deploy", "shop")
     assert "POST /pay" in shown and "was rolled back" in shown, shown
@@ -62,7 +62,7 @@ def test_a_release_that_refuses_a_write_is_rolled_back(notes):
 
 def test_a_release_that_refuses_a_write_after_its_run_is_reported(notes):
     assert {notes.site.visit("/shop/pay", user_project.DOMAIN, "POST", "")[0] for _visit in range(60)} == {200}
-    state(notes, "/catalog /another")
+    state(notes, "/another")
     notes.corrente("deploy", "shop")
     notes.site.on_host(f"docker exec {notes.site.container_of('shop')} touch /tmp/refuses-POST")
     with visited(notes):
