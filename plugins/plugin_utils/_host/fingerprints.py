@@ -102,10 +102,11 @@ def shared_values(
             images.pop(name, None)
     for name in preset_images:
         images.pop(name, None)
-    # Roles read what the lock file has added to an image.
+    # Roles read an image's version in the lock file, and what that has added to it.
     locked = values.get("registry_locked")
     for name, entry in locked.items() if isinstance(locked, dict) else ():
         found.update({f"added to {name}": entry["added"]} if "added" in entry else {})
+        found.update({f"version of {name}": entry["version"]} if "version" in entry else {})
     trusted = digest_of_files([str(values.get("tls_acme_ca_path", ""))])
     return {**found, "platform_apps": apps, "platform_images": images, "tls_acme_ca_path": trusted}
 

@@ -4,8 +4,8 @@
 import pytest
 
 from ansible_collections.novacorrente.platform.programs.ops import logs, one_off
-from corrente import images, log_lines, playbooks, pod_logs, text
-from corrente.commands import init, rollback, status
+from corrente import health, images, log_lines, playbooks, pod_logs, text
+from corrente.commands import init, rollback
 from corrente.edits import Template
 from corrente.layout import Tier
 
@@ -61,7 +61,7 @@ def test_what_a_rollback_has_brought_back():
 )
 def test_the_state_of_a_member(states, expected):
     containers = [{"tier": "shop", "service": service, "state": state, "restarts": 0, "started": "", "image": ""} for service, state in states.items()]
-    assert status.member_of(Tier("shop", ["a"], is_application=True), "a", containers).state == expected
+    assert health.member_of(Tier("shop", ["a"], is_application=True), "a", containers).state == expected
 
 
 @pytest.mark.parametrize(

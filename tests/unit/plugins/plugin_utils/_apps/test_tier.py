@@ -24,7 +24,8 @@ def test_applications_come_between_the_data_and_the_edge():
     assert (problems, order[order.index("neo4j") :]) == ([], ["neo4j", "api", "applier", "my-web", "nightly", "edge"])
     web, job = found["my-web"], found["nightly"]
     assert (web["prefix"], web["hosts"]) == ("app_my_web", ["a2", "a1"])
-    assert web["hooks"] == ["main", "gate", "canary", "local_canary", "drain", "undrain", "migrate", "restored"]
+    checks = ["gate", "canary", "local_canary", "compare_pages"]
+    assert web["hooks"] == ["main", *checks, "drain", "undrain", "migrate", "restored"]
     assert (job["hosts"], job["hooks"], job["images"]) == (["a1"], ["main", "gate", "settle"], [])
     assert "my-web" in found["minio"]["clients"] and "my-web" not in found["redis"]["clients"]
 

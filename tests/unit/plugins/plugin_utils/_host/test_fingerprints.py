@@ -141,14 +141,15 @@ def test_no_file_on_a_host_is_made_of_an_ignored_option():
     for role in roles:
         if role.name not in ("awx", "probe", "rollout", "image_scan", "app_kubernetes"):
             variables = "".join(path.read_text() for path in pathlib.Path(role.path).glob("vars/*.yml"))
-            added = {"registry_locked"} if role.name in ("backup", "postgresql") else set()
+            added = {"registry_locked"} if role.name in ("backup", "neo4j", "postgresql") else set()
             # A drill asks the hosts for the image that runs.
             added |= {"backup_example_image"} if role.name == "backup" else set()
             assert ignored & {*role.words, *IDENTIFIER.findall(variables)} <= certificates | added, role.name
 
 
-def test_of_the_lock_file_only_what_is_added_to_an_image_counts():
-    entries = ({"tag": "a"}, {"tag": "b"}, {"tag": "a", "added": {"pgaudit": {}}})
+@pytest.mark.parametrize("counts", [{"added": {"pgaudit": {}}}, {"version": "2026.05.0"}])
+def test_of_the_lock_file_only_the_version_and_what_is_added_count(counts):
+    entries = ({"tag": "a"}, {"tag": "b"}, {"tag": "a", **counts})
     one, same, other = (shared_values({"registry_locked": {"postgresql": entry}}, ()) for entry in entries)
     assert one == same != other
 
