@@ -28,6 +28,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
+from corrente import vault_password
 from corrente.errors import Failure, Unreadable
 from corrente.project import Project
 from corrente.user_text import within_limits
@@ -47,8 +48,7 @@ class Loader(DataLoader):
         except vault.AnsibleVaultError:
             if not self.needs_secrets:
                 return {}
-            advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
-            raise Unreadable(f"The password of {file_name} is missing or wrong.", advice) from None
+            raise vault_password.failure(file_name, SETTINGS["DEFAULT_VAULT_PASSWORD_FILE"] or "") from None
         except AnsibleParserError as error:
             cause = syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}"
             raise Unreadable(cause, "Correct it.") from None
