@@ -206,11 +206,22 @@ def steady(container: Container, snapshot: Snapshot, question: Question, earlier
     grown = container.restarts - (0 if fresh or first is None else first.restarts)
     counts = question.phase == AFTER and (fresh or first is not None)
     if counts and grown > limits.max_restarts:
-        text = f"was started again {grown} times by the engine; {limits.max_restarts} are allowed. It crashes (code {container.exit_code}).{tail(container)}"
+        text = f"was started again {grown} times by the engine; {limits.max_restarts} are allowed. "
+        text += f"{how_it_ends(container, same(container, earlier.last))}{tail(container)}"
         yield Reason("CONTAINER_CRASHES", FAIL, text, container.service)
     last = same(container, earlier.last)
     if last is not None and last.status == container.status == "running" and (last.pid, last.started) != (container.pid, container.started):
         yield Reason("CONTAINER_RESTARTED", WAIT, "was restarted while it was watched.", container.service)
+
+
+def how_it_ends(now: Container, before: Container | None) -> str:
+    """Words the last exit of a container. The engine resets the code to 0 while the container runs again."""
+    for seen in (now, before):
+        if seen and (seen.restarting or seen.status in ("restarting", "exited", "dead")):
+            if seen.exit_code:
+                return f"It crashes (code {seen.exit_code})."
+            return "Its command ends without an error, and has to keep running."
+    return "It crashes."
 
 
 def same(container: Container, snapshot: Snapshot | None) -> Container | None:

@@ -40,6 +40,8 @@ PROGRESS_DEADLINE = "GATE_PROGRESS_DEADLINE"
 HARD_DEADLINE = "GATE_HARD_DEADLINE"
 # Findings about the gate's own deadlines, beside those about the system.
 DEADLINES = (HEALTHY_DEADLINE, PROGRESS_DEADLINE, HARD_DEADLINE)
+# Findings of container.py which say that a container's process does not stay up.
+PROCESS_FAILURES = ("CONTAINER_CRASHES", "CONTAINER_OOM", "CONTAINER_NOT_STARTED", "CONTAINER_STOPPED")
 HISTORY = 30
 # Seconds for which a member must be healthy however many requests it has answered. It is Nomad's default of min_healthy_time.
 EARLY_HEALTHY_TIME = 10.0
@@ -303,11 +305,17 @@ def deadline_text(code: str, timing: Timing) -> str:
     return f"Not healthy within healthy_deadline, {timing.healthy_deadline:g} s, and no progress was seen."
 
 
+def causes(reasons: t.Sequence[Reason]) -> list[Reason]:
+    """Leaves out what was still awaited of a container whose process has failed, since that only follows from it."""
+    down = {(each.cluster, each.subject) for each in reasons if each.code in PROCESS_FAILURES}
+    return [each for each in reasons if each.verdict != WAIT or (each.cluster, each.subject) not in down]
+
+
 def summary(system: str, question: Question, outcome: Outcome) -> str:
     """The outcome for a person: verdict first, then what was found, then what can be lost."""
     about = f" of {question.target}" if question.target else ""
     lines = [f"{system} gate {question.phase}{about}: {outcome.verdict.upper()} after {outcome.elapsed:.1f} s and {outcome.polls} polls."]
-    lines += [f"  {reason.verdict:7} {reason}" for reason in outcome.reasons]
+    lines += [f"  {reason.verdict:7} {reason}" for reason in causes(outcome.reasons)]
     lines += [f"  overruled by policy {question.policy}: {reason}" for reason in outcome.evaluation.tolerated]
     margin = outcome.evaluation.margin
     if margin is not None:

@@ -61,7 +61,7 @@ def test_a_crash_fails_and_names_the_key_before_the_log(phase):
     now = snapshot(None, restarts=1, log="OSError: Read-only file system")
     (reason,) = found(now, phase, snapshot(None), hints={"read-only": "Use writable.", "denied": "Use user."})
     assert (reason.code, reason.verdict) == ("CONTAINER_CRASHES", "fail")
-    assert reason.text.splitlines()[0].endswith("(code 0). Use writable. Last lines of its log:")
+    assert reason.text.splitlines()[0].endswith("It crashes. Use writable. Last lines of its log:")
 
 
 @pytest.mark.parametrize(
