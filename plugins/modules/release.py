@@ -371,6 +371,11 @@ slots_to_drain:
   description: Like RV(slot_to_drain), for a return to each release in RV(proven).
   returned: with O(state=reported), where the member has a release
   type: dict
+capped_cpus:
+  description: The number of the host's processors if a limit of the release was lowered to it, and otherwise 0.
+  returned: when O(state=staged)
+  type: int
+  version_added: 0.6.0
 only_scales:
   description: Whether the release of an application differs from the current one only in the number of its containers.
   returned: when O(state=staged)

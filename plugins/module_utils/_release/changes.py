@@ -44,6 +44,9 @@ INVENTORY_SECRETS = ("secrets/shared/", "secrets/mounted/", "secrets/external/")
 # What the short wording leaves out: files and keys that only follow from another change, and beginnings of names.
 FOLLOWING = re.compile(r"(before_\w+|after_\w+|smoke_test|job)\.yml|secrets/proxy/.*|proxy.environment.PLATFORM_IMAGE")
 OBVIOUS = re.compile(r"^(app\d*(\.environment\.|\.|$)|secrets/shared/(env|files)/)")
+# The key of an application's variable, with the number of a further container. A secret one is a file instead.
+VARIABLE = re.compile(r"(?:services\.)?app(\d*)\.environment\.(.+)")
+SECRET_VARIABLES = "secrets/shared/env/"
 
 Keys = t.Dict[str, t.List[str]]
 
@@ -75,16 +78,29 @@ def keys_of(text: str) -> Keys:
 
 
 def describe_tree(before: t.Iterable[TreeFile], after: t.Sequence[TreeFile]) -> list[Change]:
-    """Names what changed in a tree, file by file. Of secrets it says only that they did."""
-    left = {item.path: item.content for item in before}
+    """Names what changed in a tree, file by file, and each variable once. Of secrets it says only that they did."""
+    left, new = {item.path: item.content for item in before}, {item.path: item.content for item in after}
+    was, now = (variables_of(files.get("compose.yml", b"")) for files in (left, new))
+    differing = {name for name in {*was, *now} if was.get(name) != now.get(name)}
+    # These have become a secret, or have stopped being one.
+    moved = {SECRET_VARIABLES + name: name for name in differing if SECRET_VARIABLES + name in left.keys() ^ new.keys()}
     changes = []
     for item in after:
         old = left.pop(item.path, None)
         if old is None:
-            changes.append(of_file(item.path, "new"))
+            changes.append(of_file(item.path, "now a secret" if item.path in moved else "new"))
+        elif old != item.content and item.secret:
+            changes.append(of_file(item.path, "changed"))
         elif old != item.content:
-            changes += [of_file(item.path, "changed")] if item.secret else describe(item.path, old, item.content)
-    return changes + [of_file(path, "removed") for path in sorted(left)]
+            told = moved.values() if item.path == "compose.yml" else differing
+            changes += describe(item.path, old, item.content, told)
+    return changes + [of_file(path, "now a plain variable" if path in moved else "removed") for path in sorted(left)]
+
+
+def variables_of(compose_file: bytes) -> Keys:
+    """Returns the plain variables of an application by name."""
+    keys = keys_of(compose_file.decode("utf-8", "replace"))
+    return {match[2]: keys[match[0]] for match in map(VARIABLE.fullmatch, keys) if match and not match[1]}
 
 
 def of_file(path: str, full: str, short: str = "") -> Change:
@@ -116,17 +132,23 @@ def volumes_left(before: t.Iterable[TreeFile], after: t.Iterable[TreeFile]) -> l
     return [Change.of(f"loses the volume {name}, whose files stay on the host", INVENTORY) for name in lost]
 
 
-def describe(path: str, old: bytes, new: bytes) -> list[Change]:
-    """Names what changed in a file that is no secret: each image, and a few of the other settings."""
+def describe(path: str, old: bytes, new: bytes, told: t.Collection[str] = ()) -> list[Change]:
+    """Names what changed in a file that is no secret: each image, and a few of the other settings.
+
+    It leaves out the variables that are ``told`` elsewhere, and those of an application's further containers.
+    """
     before: Keys = {}
     after: Keys = {}
     if path.endswith(SETTINGS) and max(len(old), len(new)) <= MAX_DIFF_BYTES:
         before, after = (keys_of(content.decode("utf-8", "replace")) for content in (old, new))
-    images, moved, settings = [], [], []
+    images, moved, settings, has_repeats = [], [], [], False
     for key in dict.fromkeys([*after, *before]):
         was, now = before.get(key, []), after.get(key, [])
         name = key[len("services.") :] if key.startswith("services.") else key
-        if set(was) == set(now):
+        variable = VARIABLE.fullmatch(key)
+        if variable and (variable[1] or variable[2] in told):
+            has_repeats |= was != now
+        elif set(was) == set(now):
             if was != now and sorted(was) == sorted(now):
                 moved.append(of_setting(name or "lines", "in another order"))
         elif path == "compose.yml" and name.endswith(".image") and len(was) == len(now) == 1:
@@ -137,6 +159,8 @@ def describe(path: str, old: bytes, new: bytes) -> list[Change]:
             settings.append(of_setting(name or "lines", *wordings(name, was, now)))
     # First, as a plan refuses some of these (update.refused of a descriptor).
     settings = moved + settings
+    if not settings and has_repeats:
+        return images
     if not settings:
         return images or [of_file(path, f"{changed_lines(old, new)} lines", "changed")]
     full, brief = a_few(each.full for each in settings), a_few(each.short for each in settings)

@@ -85,7 +85,8 @@ class Release:
     # States
 
     def stage(self) -> dict[str, t.Any]:
-        files = capped(decode_payload(self.params["payload"]), processors())
+        given = list(decode_payload(self.params["payload"]))
+        files = capped(given, processors())
         owner = resolve_owner(self.params["owner"])
         content = [_below(f, "release/") for f in files if f.path.startswith("release/")]
         live = [_below(f, "live/") for f in files if f.path.startswith("live/")]
@@ -141,6 +142,7 @@ class Release:
             "unfinished": seen.switched_from is not None,
             "slot_to_drain": slot_to_drain(wanted, seen),
             "only_scales": scales,
+            "capped_cpus": processors() if files != given else 0,
             "version": version_in(images, there),
             "current_version": self.version_of(current, there),
             "pulled": missing,

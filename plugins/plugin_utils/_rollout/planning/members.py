@@ -80,6 +80,8 @@ class Member:
     # A killed run has begun its switch.
     unfinished: bool = False
     only_scales: bool = False
+    # The processors of its host, if its release asks for more.
+    capped_cpus: int = 0
     # It is SILENT although its host has answered.
     has_failed: bool = False
     # The staged version of its server, and those that it runs or can roll back to.
@@ -272,6 +274,7 @@ def member_of(tier: str, descriptor: Values, host: str, staged: Values, gates: V
         stays=why_no_rollback(descriptor["update"]["downgrade"], staged, facts.get(tier) or {}),
         unfinished=bool(staged.get("unfinished")),
         only_scales=bool(staged.get("only_scales")),
+        capped_cpus=int(staged.get("capped_cpus") or 0),
         version=str(staged.get("version") or ""),
         versions_in_use=tuple(map(str, filter(None, in_use))),
     )

@@ -32,10 +32,14 @@ def rows(tiers: t.Sequence[Tier], planned: Planned) -> list[str]:
     found: list[tuple[str, ...]] = []
     for tier in tiers:
         own = planned[tier.name]
+        # By change, the first host that gets it.
+        first: dict[str, str] = {}
         for member in changing(tier, own):
             step = "start" if member.host in own["new"] else "together" if tier.together else step_of(own, member.host)
             role = ", ".join(filter(None, [*member.leads, member.holds, "canary" if member.host == own["canary"] else ""]))
-            found.append((tier.name, step, member.host, role, member.why or member.state))
+            is_repeated = member.other_release and first.setdefault(member.why, member.host) != member.host
+            change = f"as on {first[member.why]}" if is_repeated and member.why else member.why or member.state
+            found.append((tier.name, step, member.host, role, change))
     return aligned([COLUMNS, *found]) if found else []
 
 
@@ -69,7 +73,7 @@ def sentences(tiers: t.Sequence[Tier], planned: Planned, dry: bool) -> list[str]
 
 
 def lines_of(tier: Tier, planned: PlannedTier, dry: bool) -> t.Iterator[str]:
-    """Yields a line for the tier, one for each member that changes, and what is waited for first."""
+    """Yields a line for the tier, one for all members with the same change, and what is waited for first."""
     new, members = planned["new"], changing(tier, planned)
     names = [f"{each.named} as canary" if each.host == planned["canary"] else each.named for each in members if each.host not in new]
     steps = [f"start {', '.join(new)}{' together' if len(new) > 1 else ''}"] if new else []
@@ -80,7 +84,10 @@ def lines_of(tier: Tier, planned: PlannedTier, dry: bool) -> t.Iterator[str]:
     elif names:
         steps.append(", then ".join(filter(None, [", ".join(names[:-1]), names[-1]])))
     yield f"{tier.name}: {', '.join(['; '.join(steps), *costs(planned)])}"
-    details = [line for member in members for line in (f"{member.host}: {member.why or member.state}", staying(member)) if line]
+    hosts: dict[str, list[str]] = {}
+    for member in members:
+        hosts.setdefault(member.why or member.state, []).append(member.host)
+    details = [*(f"{', '.join(hosts[change])}: {change}" for change in hosts), *filter(None, map(staying, members))]
     yield from (f"    {line}" for line in [*details, *cautions(tier, dry)])
 
 
@@ -108,6 +115,16 @@ def cautions(tier: Tier, dry: bool) -> t.Iterator[str]:
         yield "not checked: migrations. Whether the new release fits the data is asked by the rollout itself, before its first change."
 
 
+def capped_limits(tier: Tier) -> list[str]:
+    """Says where an application gets fewer processors than its entry asks for."""
+    hosts: dict[int, list[str]] = {}
+    for member in tier.members:
+        if member.capped_cpus and tier.descriptor["kind"] == "application":
+            hosts.setdefault(member.capped_cpus, []).append(member.host)
+    cause = "since a container cannot have more processors than its host"
+    return [f"{tier.name} on {', '.join(hosts[count])}: cpus is limited to {count}, {cause}." for count in hosts]
+
+
 def ending(tiers: t.Sequence[Tier], refused: t.Sequence[str], left: t.Sequence[str], changes: int) -> list[str]:
     lines = []
     if left:
@@ -118,6 +135,7 @@ def ending(tiers: t.Sequence[Tier], refused: t.Sequence[str], left: t.Sequence[s
     outside = states.count(OUTSIDE)
     if not refused and not changes:
         lines.append(f"{NOTHING}: {len(states) - outside} members run what they should.")
+    lines += [line for tier in tiers for line in capped_limits(tier)]
     behind = [f"{tier.name} on {each.host}: {BEHIND}." for tier in tiers for each in tier.members if each.why == BEHIND]
     lines += behind
     off = len(behind) + sum(len(tier.off) for tier in tiers)

@@ -88,7 +88,7 @@ WORDINGS = {
     ),
     "a variable": (
         ("compose.yml", services(environment={"A": "x", "B": "y"}), services(environment={"A": "z", "C": "w"})),
-        "compose.yml: app.environment.A x -> z, app.environment.C set to w, app2.environment.A x -> z, and 3 more",
+        "compose.yml: app.environment.A x -> z, app.environment.C set to w, app.environment.B removed (was y)",
         {("A x -> z, C set to w, B removed", "other")},
     ),
     "a list": (
@@ -126,3 +126,26 @@ def test_a_change_has_two_wordings_and_a_kind(file, full, short):
     found = describe_tree(*([TreeFile(path, text.encode(), secret="secrets" in path)] for text in texts))
     assert found[0].full == full
     assert {(change.short, change.kind) for change in found} == short
+
+
+def release_with(plain, secret=()):
+    """An application with two containers and two commands, which all have its variables."""
+    text = services(environment={"HOME": "/tmp", **plain}).encode()
+    files = [TreeFile(f"{name}.yml", text) for name in ("after_deploy", "before_deploy", "compose")]
+    return files + [TreeFile(f"secrets/shared/env/{name}", b"hunter1", secret=True) for name in secret]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "short"),
+    [
+        (release_with({"LEVEL": "a"}), release_with({"LEVEL": "b"}), "LEVEL a -> b"),
+        (release_with({}), release_with({"LEVEL": "b"}), "LEVEL set to b"),
+        (release_with({}, ["DB_PASSWORD"]), release_with({"DB_PASSWORD": "x"}), "DB_PASSWORD: now a plain variable"),
+        (release_with({}, ["SENHA"]), release_with({"SENHA": "hunter1"}), "SENHA: now a plain variable"),
+        (release_with({"SENHA": "hunter1"}), release_with({}, ["SENHA"]), "SENHA: now a secret"),
+        (release_with({}, ["SENHA"]), release_with({}), "SENHA: removed"),
+    ],
+)
+def test_a_changed_variable_is_one_change(before, after, short):
+    (change,) = describe_tree(before, after)
+    assert change.short == short and "hunter" not in change.full
