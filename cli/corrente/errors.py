@@ -21,6 +21,16 @@ class Failure(click.ClickException):
         self.status = status
 
 
+class LeftToDo(Failure):
+    """The command has done its work, and the user has to finish it. That is no error, but scripts get status 3."""
+
+    def __init__(self, done: str, advice: str) -> None:
+        super().__init__(done, advice, 3)
+
+    def show(self, file: t.IO[t.Any] | None = None) -> None:
+        click.echo(self.message, file)
+
+
 class Invalid(Failure):
     """Validation has found errors."""
 

@@ -86,6 +86,8 @@ RETURN:
             C(at_once), whether members of this tier need the same release; C(canary), the host that is watched before the others follow, or nothing;
             C(compared), the hosts that it is compared with, or none for the old release beside it;
             C(batch), in a run's own plan, how many members change together after the first;
+            C(behind), in a run's own plan, the members that lack the release which should run, if there are any;
+            C(catches_up), with that, whether the inventory still describes this release;
             C(elections), how many are expected; C(outage), what clients notice;
             C(unavailable), whether the tier does not answer during its turns; C(starts_first), whether a new release starts beside the old one;
             C(baseline), the keys of what the gate found, which policy V(no_worse) tolerates later.

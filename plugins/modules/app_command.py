@@ -60,6 +60,11 @@ output:
   description: The last lines that the command wrote.
   returned: when the command ran
   type: str
+started:
+  description: Whether the command's container has run.
+  returned: when the command has failed
+  type: bool
+  version_added: 0.6.0
 """
 
 import os
@@ -75,6 +80,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 LINES = 30
+NOT_STARTED = "could not be started"
 ONCE = ("before_deploy", "after_deploy")
 
 
@@ -101,7 +107,7 @@ class Command:
         try:
             code, said, err = self.compose("run", "--detach", "--name", self.container, "-T", "app")
             if code != 0:
-                return "could not be started", said + err
+                return NOT_STARTED, said + err
             code, status, _err = docker.run("wait", self.container, timeout=timeout)
             output = docker.run("logs", "--tail", str(LINES), self.container, merged=True).out
             if code == docker.TIMED_OUT:
@@ -140,7 +146,8 @@ def main() -> t.NoReturn:
     if failure:
         hints = advice(output, releases.recorded(release).get("hints", {}))
         cause = f"{key} {failure}. {EFFECTS[key].format(tier=params['tier'])}"
-        module.fail_json(msg=f"{cause}{hints}\nLast lines of its output:\n{output}", output=output)
+        message = f"{cause}{hints}\nLast lines of its output:\n{output}"
+        module.fail_json(msg=message, output=output, started=failure != NOT_STARTED)
     if key in ONCE:
         write_file(marker, TreeFile(os.path.basename(marker), release.encode(), "0644"), ROOT)
     journal.note(key, tier=params["tier"], release=release)

@@ -247,6 +247,12 @@ class World:
             if "beat runs nowhere" in left and (not deploys or made.has_struck):
                 promise(any("beat " in each for each in made.engine.warnings), "Nobody is told of the singleton.")
                 left.remove("beat runs nowhere")
+            # A member that lacks the release is left to a deployment, and the run has to say so.
+            if made.run.record.left and (playbook != "deploy" or made.has_struck):
+                said = " ".join(made.engine.warnings)
+                promise(self.advice and "Left to do" in said, "Nobody is told what is left to do.")
+                promise(self.running()["web"], "A run has succeeded, and no member serves.")
+                left = [each for each in left if each.partition(" ")[0] not in said]
             promise(not left, f"A run has succeeded, and {left}.")
             is_known = all(self.running().values()) and (self.known or playbook != "restore")
             self.known = self.running() if is_known and (self.known or playbook != "roll_back") else None
@@ -309,7 +315,8 @@ class World:
         self.attempted = {version, *(failed if failed == self.attempted else ())} if is_followed else None
         promise(not (is_bad and made.succeeded), "A bad release has succeeded.")
         if step.detail == HALF and not made.has_struck and version in self.backups.data:
-            promise("rollback web --with-data" in "".join(made.run.problems()), "Nobody is told of the migration.")
+            said = "".join(made.run.problems())
+            promise("rollback web --with-data" in said and "sets aside" in said, "Nobody is told of the migration.")
         if made.succeeded:
             promise(self.running()["web"] == {version}, "A deployment has left another version.")
         elif is_bad and was_whole and known and not made.has_struck:

@@ -6,6 +6,7 @@ tests/e2e shows that real hosts do what this model does.
 """
 
 import dataclasses
+import json
 import re
 
 from simulated_playbooks import ON_CONTROLLER
@@ -273,6 +274,8 @@ class World:
             return {}
         if stopped := re.search(r"label=novacorrente\.tier=(\w+)", call.command):
             self.members[stopped[1], call.host].keep_only("")
+        if "platform-backup point" in call.command:
+            return {"stdout": json.dumps({"name": "run-0003", "data": {"volumes": ["web/files"]}, "problems": []})}
         if call.command:
             return {"stdout": "open" if "journal/open" in call.command and self.drained.get(call.host) else ""}
         found = getattr(self, f"on_{call.module}")(call.host, call.dry, **call.arguments)

@@ -17,13 +17,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import LOCK_FILE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
-from corrente import changes, images, playbooks, presets, upgraded
+from corrente import changes, images, playbooks, presets, remainder, upgraded
 from corrente.cache import layout_of
 from corrente.commands import releases
 from corrente.confirmation import confirm
 from corrente.direct import lock
 from corrente.direct.children import Children
-from corrente.errors import Failure
+from corrente.errors import Failure, LeftToDo
 from corrente.inventory import Inventory
 from corrente.pods import Pods
 from corrente.project import Project, pass_project
@@ -162,6 +162,8 @@ def check_inventory(children: Children, name: str, unwritten: t.Mapping[str, lis
     """Says whether the next deployment keeps the rollback. ``unwritten`` has each tier that was rolled back."""
     project = children.project
     plans = {tier: plan for tier in unwritten if (plan := plan_of(children, tier))["changes"]}
+    behind = remainder.members_behind(plans)
+    plans = {tier: plan for tier, plan in plans.items() if not remainder.only_catches_up(plan)}
     histories = releases.ask_hosts(project)[0] if plans else []
     older = [tier for tier in plans if upgraded.is_of_another_version(histories, tier, holder.version())]
     for tier in older:
@@ -173,20 +175,23 @@ def check_inventory(children: Children, name: str, unwritten: t.Mapping[str, lis
             "restarts it with the platform's files of this version, which need no undoing. It also applies any "
             f"setting that you have changed since that release. {project.command('plan')} shows the changes."
         )
+    lacking = f"{'; '.join(behind)} lacks that release, and stays stopped until you run {project.command('deploy')}."
     if plans:
-        text = "\n".join(plan["text"] for plan in plans.values())
-        goal = "has only the platform's files" if older else "is empty"
-        advice = [f"Undo that in the inventory or its secrets, until {project.command('plan')} {goal}."]
+        done = f"{name} is rolled back. Left to do: the next deployment would make these changes again."
+        goal = "has only the platform's files" if older else "no longer has them" if behind else "is empty"
+        advice = [f"Undo them in the inventory or its secrets, until {project.command('plan')} {goal}."]
         for tier in plans:
             if presets.is_preset(children.inventory, tier):
                 advice += [presets.advice(children.inventory, tier, keys) for keys in unwritten[tier]]
-        cause = f"{name} is rolled back, but the next deployment would change {', '.join(plans)} again:\n{text}"
-        raise Failure(cause, "\n".join(advice), 3)
+        advice += [f"Do that first. {lacking}"] if behind else []
+        raise LeftToDo("\n  ".join([done, *remainder.changes_of(plans)]), "\n".join(dict.fromkeys(advice)))
     click.echo("Commit the inventory." if older else f"The inventory describes what {name} runs. Commit it.")
+    if behind:
+        click.echo(f"{name} is rolled back. Left to do: {lacking}")
 
 
 def played(project: Project, playbook: str, **options: t.Any) -> Failure | None:
-    """Returns the failure. A rollback also fails if it has brought the release back, and a member has yet to start."""
+    """Returns the failure. A rollback also fails if it has brought the release back, and a member has not started."""
     try:
         playbooks.play(project, playbook, **options)
     except Failure as failure:
@@ -235,7 +240,7 @@ def with_data(children: Children, name: str, point: str, yes: bool) -> dict[str,
         if not yes:
             confirm(choice["text"], platform)
         options = {"rollback_app": name, "rollback_point": choice["point"]["name"], "restore_confirm": platform}
-        left = played(project, "rollback_with_data", **options)
+        left = played(project, "rollback_with_data", rollback_reminder=False, **options)
     after = {}
     for app in choice["releases"]:
         try:

@@ -81,7 +81,8 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
             lines.append(f"Running now: {tier} on {', '.join(host for host in hosts if hosts[host] == text)}: {text}.")
     if FAILED in run.ends():
         advice = f"Check with {site.inventory.project.command('status')}. {advice}"
-    title = run.verdict()["title"] if run.ends() & {BACK, FAILED} else "The rollout has not succeeded"
+    is_named = run.ends() & {BACK, FAILED} or run.has_rolled_out()
+    title = run.verdict()["title"] if is_named else "The rollout has not succeeded"
     return Failure("\n".join([f"{title}.", *lines]), advice, 2)
 
 

@@ -49,9 +49,8 @@ def settings_of(site: Site, app: str) -> list[dict[str, t.Any]]:
 
 def roll_back(children: Children, app: str, to: str) -> tuple[list[dict[str, t.Any]], Failure | None]:
     """Returns what settings_of does, and what is left to do after the rollback. Raises Failure if that has failed."""
-    with DirectRun(
-        children, f"rollback {app}", {"rollout_only": app, "rollback_to": to, "probe_patience": PATIENCE}
-    ) as run:
+    options = {"rollout_only": app, "rollback_to": to, "rollback_reminder": False, "probe_patience": PATIENCE}
+    with DirectRun(children, f"rollback {app}", options) as run:
         left = None
         try:
             run.drive("rollback")

@@ -19,6 +19,7 @@ from .._host.fingerprints import Unchanged
 from .calls import kinds
 from .calls.answers import Answer, LockAnswer
 from .calls.requests import Calls, Planned, Progress, Together, ask, on, on_host
+from .desired import intent
 from .desired.reconciler import Reconciler
 from .model import Entry, HostStep, Json, Plan, Turn, outside_turns
 from .planning import maintenance, members, objections, release_tests, rollback, singletons
@@ -370,6 +371,7 @@ class Engine:
         resumed, overwrites = names_in(self.settings.get("resume_apps")), context.flag("deploy_overwrite")
         if refused := objections.against(self.run, context.origin, resumed, overwrites):
             plan = record.rollout["plan"] = self.platform.plan(*refused)
+        intent.mark_members_behind(plan, self.run)
         plan = record.rollout["plan"] = singletons.with_moves(plan, self.run, self.tiers)
         if plan["changes"]:
             record.apply("", self.platform.relatives())
@@ -490,13 +492,19 @@ class Engine:
                 self.problem(results.not_recorded(tier, host, answer.values))
 
     def report_migrations(self) -> None:
-        """Says that a rollback of the release leaves what a migration has done to the data."""
-        for app in dict.fromkeys(self.run.record.migrated):
+        """Says what the migrations of a failed run have done to the data, and what it costs to undo that."""
+        record = self.run.record
+        for app, stores in record.locked_out.items():
+            cause = f"The migration of {app} could not log in to {', '.join(stores)}, so it has changed nothing there."
+            self.problem(f"{cause} Correct its user, password or database name, and deploy again.")
+        for app in dict.fromkeys(record.migrated):
             if not self.run.has_passed(app) and self.run.ends() - {DONE}:
-                changed = f"The migration of {app} may have changed the data."
-                command = self.reconciler.command(["rollback", app, "--with-data"])
-                returns = f" `{command}` returns them to before it." if app in self.run.record.pointed else ""
-                self.problem(changed + returns)
+                sentences = [f"The migration of {app} may have changed the data."]
+                if app in record.pointed:
+                    command = self.reconciler.command(["rollback", app, "--with-data"])
+                    sentences.append(f"If the old release fails on them, `{command}` returns them to before it.")
+                    sentences.append(points.cost_of_return(record.sharing[app]["apps"]))
+                self.problem(" ".join(sentences))
 
     def check_and_unlock(self, outlived: bool) -> Calls[None]:
         if not outlived:

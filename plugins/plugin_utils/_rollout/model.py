@@ -152,6 +152,9 @@ class PlannedTier(t.TypedDict):
     compared: list[str]
     # How many members change at the same time after the first one.
     batch: t.NotRequired[int]
+    # The changing members of an application that lack the release which should run, and whether that is all they get.
+    behind: t.NotRequired[list[str]]
+    catches_up: t.NotRequired[bool]
     elections: int
     outage: str
     unavailable: bool

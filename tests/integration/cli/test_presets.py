@@ -33,7 +33,8 @@ hosts, played = json.loads(sys.argv.pop(1)), []
 def plan_of(children, app):
     wanted, runs = Inventory(children.project).application(app, "image", "memory_mib"), hosts[app][1]
     why = "; ".join(key for key in wanted if str(wanted[key]) != str(runs[key]))
-    return {"changes": len(why), "text": f"{app}: {why}", "tiers": {app: {"members": {"node1": {"why": why}}}}}
+    planned = {"new": [], "roll": ["node1"], "members": {"node1": {"why": why, "changes": []}}}
+    return {"changes": len(why), "tiers": {app: planned}}
 
 playbooks.play = lambda _project, name, *_words, **_variables: played.append(name)
 rollback.Children = lambda inventory: mock.MagicMock(**{

@@ -22,7 +22,7 @@ OLD = {"compose.yml": COMPOSE.format(1, "launch.sh", 1)}
 OURS = {"compose.yml": COMPOSE.format(1, "boot.sh", 2), "config/boot.sh": "new"}
 
 
-def ending(tmp_path, monkeypatch, files, is_older, unwritten=()):
+def ending(tmp_path, monkeypatch, files, is_older, unwritten=(), **planned):
     """The exit status. The history is written as the lock hosts write it."""
     who = {**holder.described(1, {}), "run": "first", "since": 1}
     if is_older:
@@ -31,7 +31,8 @@ def ending(tmp_path, monkeypatch, files, is_older, unwritten=()):
     kept = [{"set": "second", "current": False}, {"set": "first", "current": True}]
     history = {"runs": Deployments(str(tmp_path)).history(), "members": {"web": kept}}
     changes = describe_tree(*([TreeFile(path, text.encode()) for path, text in each.items()] for each in (OLD, files)))
-    plan = {"changes": 1, "text": "", "tiers": {"web": {"members": {"a": {"changes": list(map(vars, changes))}}}}}
+    members = dict.fromkeys("abc", {"changes": list(map(vars, changes)), "why": "its files", "state": "changed"})
+    plan = {"changes": 1, "tiers": {"web": {"new": [], "roll": ["a", "b", "c"], "members": members, **planned}}}
     monkeypatch.setattr(rollback.releases, "ask_hosts", lambda _project: ([history], []))
     monkeypatch.setattr(rollback, "plan_of", lambda *_given: plan)
     children = mock.Mock(**{"project.command": lambda words: f"`corrente {words}`"})
@@ -39,8 +40,27 @@ def ending(tmp_path, monkeypatch, files, is_older, unwritten=()):
     try:
         rollback.check_inventory(children, "web", {"web": list(unwritten)})
     except Failure as failure:
+        failure.show()
         return failure.status
     return 0
+
+
+def test_a_difference_is_named_once_and_is_no_error(tmp_path, monkeypatch, capsys):
+    assert ending(tmp_path, monkeypatch, {**OLD, "secrets/shared/env/KEY": "new"}, is_older=False) == 3
+    said = capsys.readouterr()
+    assert said.out.startswith("web is rolled back.") and said.out.count("KEY") == 1 and not said.err
+
+
+def test_a_member_that_has_to_catch_up_is_no_difference_of_the_inventory(tmp_path, monkeypatch, capsys):
+    assert ending(tmp_path, monkeypatch, OURS, False, roll=["c"], behind=["c"], catches_up=True) == 0
+    said = capsys.readouterr().out
+    assert "web on c lacks that release, and stays stopped until you run `corrente deploy`." in said
+    assert "Undo" not in said
+
+
+def test_differences_are_undone_before_a_member_catches_up(tmp_path, monkeypatch, capsys):
+    assert ending(tmp_path, monkeypatch, OURS, False, behind=["c"], catches_up=False) == 3
+    assert "Do that first. web on c lacks that release" in capsys.readouterr().out
 
 
 def test_the_files_of_an_earlier_version_are_no_difference_of_the_inventory(tmp_path, monkeypatch, capsys):

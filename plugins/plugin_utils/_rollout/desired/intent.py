@@ -13,7 +13,7 @@ import typing as t
 
 from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import App, Desired, Host, Member, ReleaseSet
-from ..model import Entry, Staged
+from ..model import Entry, Plan, Staged
 from ..planning import members
 from ..run.state import Run
 from . import adoption
@@ -110,6 +110,16 @@ def is_catching_up(run: Run, tier: str) -> bool:
     # The hosts that a limited run has left out have no release to compare with.
     is_rest = bool(releases) and releases.keys() <= set(app.current.pending)
     return agrees(app.current, releases) or (is_rest and planned_images(run, tier) == app.current.images)
+
+
+def mark_members_behind(plan: Plan, run: Run) -> None:
+    """Notes in the plan which members only have to catch up. Their changes say nothing about the inventory."""
+    for tier, planned in plan["tiers"].items():
+        app = run.desired.apps.get(tier)
+        if app and app.current:
+            changing, releases = [*planned["new"], *planned["roll"]], app.current.releases
+            if behind := [host for host in changing if run.staged(tier, host).get("current") != releases.get(host)]:
+                planned.update({"behind": behind, "catches_up": is_catching_up(run, tier)})
 
 
 def deployed_set(run: Run, tier: str, app: App) -> ReleaseSet:

@@ -8,7 +8,7 @@ import shlex
 import typing as t
 
 from ....module_utils._desired import reconcile
-from ....module_utils._desired.model import CLOSING, OPENING, STARTING, Desired, Host
+from ....module_utils._desired.model import CLOSING, OPENING, STARTING, Desired, Host, Member
 from ..._base.playbook_options import names_in
 from ..calls.answers import StateAnswer
 from ..calls.kinds import ExchangeState, LockNotes, Say, StateOptions
@@ -22,6 +22,7 @@ from . import intent, operations
 
 # A recovery holds applications on purpose until its end.
 HOLDING = (reconcile.FINISH, reconcile.RESUME, reconcile.OPEN)
+LACKS_RELEASE = "is stopped, because its host lacks the release that should run"
 
 
 @dataclasses.dataclass
@@ -196,7 +197,7 @@ class Reconciler:
         self.report(reconcile.with_inventory(record.desired, record.observed, placed))
 
     def report(self, actions: t.Sequence[reconcile.Action]) -> None:
-        """Makes a problem or a warning of each action that is left.
+        """Makes a problem, a warning or the work of a later run of each action that is left.
 
         These only warn: a stopped member that the run is not about, which may have been stopped on purpose, one that
         only a deployment of all tiers removes, and a singleton that only a deployment moves.
@@ -215,6 +216,32 @@ class Reconciler:
                 self.warnings += reconcile.sentences([action])
             else:
                 left.append(action)
-        if left:
-            record.advice = [list(words) for words in reconcile.advice(left)]
+        if not left:
+            return
+        record.advice = [list(words) for words in reconcile.advice(left)]
+        left = [dataclasses.replace(each, cause=LACKS_RELEASE) if self.lacks_release(each) else each for each in left]
+        if not self.run.succeeded() or not all(map(self.is_for_later, left)):
             record.problems += reconcile.in_words(left, self.command)
+            return
+        record.left = reconcile.in_words(left, self.command)
+        # `corrente rollback` says it at its own end, once it has edited the inventory.
+        is_said_later = not self.context(self.hosts[0]).flag("rollback_reminder", True)
+        if not (is_said_later and all(each.name in (record.checked or ()) for each in left)):
+            self.warnings.append(f"The run has done its work. Left to do: {' '.join(record.left)}")
+
+    def lacks_release(self, action: reconcile.Action) -> bool:
+        """Tells whether a member is stopped because its host has never had the release that should run."""
+        app, seen = self.run.desired.apps.get(action.name), self.run.record.observed.get(action.host)
+        if action.kind != reconcile.START or not (app and app.current and seen):
+            return False
+        member = seen.members.get(action.name, Member())
+        return not member.running and app.current.releases.get(action.host) not in member.stored
+
+    def is_for_later(self, action: reconcile.Action) -> bool:
+        """Tells whether an action was never this run's work. Each application that the run is about has to serve."""
+        record = self.run.record
+        if action.name not in (record.checked or ()):
+            return action.kind in (reconcile.START, reconcile.UNIFY, reconcile.REBUILD)
+        members = [seen.members.get(action.name, Member()) for seen in record.observed.values()]
+        is_return = bool(self.run.back_to or record.done)
+        return is_return and self.lacks_release(action) and any(member.is_up for member in members)

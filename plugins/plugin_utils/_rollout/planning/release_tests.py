@@ -66,7 +66,7 @@ def to_recall(catalog: Tiers | Catalog, reported: Reported) -> list[Json]:
 def recalled(answer: Json) -> Tested:
     """Words what an earlier test has found. Nothing keeps an operator from a rollback."""
     if answer.get("unsafe"):
-        advice = "`corrente rollback --with-data` brings back the data too."
+        advice = "`corrente rollback --with-data` brings back the data too. It sets newer writes aside."
         return Tested(note=f"Warning: its test found that {str(answer['summary']).rstrip('.')}. {advice}", refusal="")
     note = "no test has shown whether the old release works on today's data"
     return Tested(note=f"its test found that {answer['summary']}" if "summary" in answer else note, refusal="")

@@ -72,9 +72,15 @@ class Record:
     observed: dict[str, Host] = dataclasses.field(default_factory=dict)
     # By application, the name of the set that this run has announced.
     announced: dict[str, str] = dataclasses.field(default_factory=dict)
-    # The applications that have got a recovery point, and those whose migration it has begun.
+    # The applications that have got a recovery point, and those whose migration may have reached the data.
     pointed: list[str] = dataclasses.field(default_factory=list)
     migrated: list[str] = dataclasses.field(default_factory=list)
+    # By application, the databases that have refused the login of its migration.
+    locked_out: dict[str, list[str]] = dataclasses.field(default_factory=dict)
+    # What a restore or a rollback with data has achieved, which heads any failure that follows.
+    done: str = ""
+    # What a later run has to do although this one has done its work, and the command for that.
+    left: list[str] = dataclasses.field(default_factory=list)
     # The applications that have to run at the end. None for a run that ends without a check of the hosts.
     checked: list[str] | None = None
     # Whether it is a deployment of all tiers, which removes what the inventory no longer has.
@@ -95,6 +101,7 @@ class Record:
         if "facts" in event:
             self.facts.setdefault(host, {}).update(event["facts"])
         self.sharing.update(event.get("sharing", {}))
+        self.locked_out.update(event.get("locked_out", {}))
         self.tests.update(event.get("tests", {}))
         for tier, lines in event.get("logs", {}).items():
             self.logs.setdefault((tier, host), lines)

@@ -225,6 +225,10 @@ class Run:
     def succeeded(self) -> bool:
         return not self.stopped() and not self.problems()
 
+    def has_rolled_out(self) -> bool:
+        """Tells whether all members have been updated and have passed, whatever has failed after that."""
+        return self.ends() == {DONE} and not self.plan["refused"] and all(map(self.has_passed, self.plan["tiers"]))
+
     def passed(self, host: str) -> list[str]:
         """Returns the tiers whose release on a host becomes the last known good one, also if a host was lost later."""
         good = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if subject.endswith(WHOLE) and outcome == DONE}
@@ -268,6 +272,8 @@ class Run:
         ends, back = self.ends(), bool(self.back_to)
         if self.succeeded():
             title = "Rolled back as asked" if back else "Succeeded"
+        elif self.has_rolled_out():
+            title = "All members were updated, with a problem"
         else:
             title = "Failed, and not all of it was rolled back" if FAILED in ends else "Failed and rolled back" if BACK in ends else "Stopped before its end"
         changes = [line for line in self.plan["text"].splitlines() if not line.startswith(" ")] + self.notes()
@@ -277,6 +283,8 @@ class Run:
         """Returns what people are notified of. `report` is the probe's."""
         probe = ProbeAnswer(report)
         findings = [*self.problems(), *probe.exceeded]
+        if findings and self.record.done:
+            findings.insert(0, f"{self.record.done} What follows has failed after that.")
         asked_back = bool(self.back_to) and not findings
         blind = [f"Not measured from the beginning: {title}" for title in probe.blind]
         # The first line of each finding: the others come from logs, and may hold what is not for everybody.
@@ -284,6 +292,6 @@ class Run:
         return {
             "findings": findings,
             "event": "rolled_back" if BACK in self.ends() or asked_back else "failed" if findings else "succeeded",
-            "text": "\n".join(lines or [self.plan["text"], *self.notes(), *blind, *probe.noticed]),
+            "text": "\n".join(lines or [self.plan["text"], *self.notes(), *self.record.left, *blind, *probe.noticed]),
             "notifies": bool(findings or self.plan["changes"]),
         }

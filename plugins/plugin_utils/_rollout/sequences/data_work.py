@@ -138,6 +138,9 @@ class DataWork:
     def open(self) -> Calls[None]:
         """Lets visitors in, even if a member has not started: the data are whole, and a deployment fixes the rest."""
         if operation := self.starting:
+            if operation.replaced and not self.stores.options.recovers:
+                done = "rolled back" if operation.kind == ROLLBACK else "restored"
+                self.run.record.done = f"The data in {', '.join(operation.stores)} are {done}."
             yield Together([self.record_as_good(operation, host) for host in self.hosts])
             resumed = [] if self.stores.options.recovers else [*operation.apps, *operation.pages]
             yield from self.reconciler.open_site(only_own=True, resumed=resumed)

@@ -11,6 +11,7 @@ from ..calls.answers import Answer, ProgramAnswer, SilenceAnswer
 from ..calls.requests import CONTROLLER, Asks, Call, ask
 from ..model import HostStep, Json, Result
 from ..run.record import Record
+from ..tiers import logins
 from ..turns import outcome, points
 from . import pages, steps
 from .calls import Unresolved, picked
@@ -107,7 +108,7 @@ def events(at: HostStep, result: Json, record: Record, now: float) -> dict[str, 
         case steps.RecoveryPoint() if result.get("has_point"):
             found["pointed"] = record.sharing[step.tier]["apps"]
         case steps.Migrate() if step.migrate != "plan":
-            found["migrated"] = [step.tier]
+            found.update(after_migration(step, result, record))
         case steps.Report():
             found["problems"] = step.problems
         case steps.Gate() if "verdict" in result or "msg" in result:
@@ -115,6 +116,16 @@ def events(at: HostStep, result: Json, record: Record, now: float) -> dict[str, 
         case steps.Diagnose() if "log" in result:
             found["logs"] = {step.tier: result["log"]}
     return found
+
+
+def after_migration(step: steps.Migrate, result: Json, record: Record) -> dict[str, object]:
+    """Notes that a migration has reached the data, unless its failure shows that it has not."""
+    if result.get("failed") and result.get("started") is False:
+        return {}
+    stores = record.sharing[step.tier]["data"] if step.tier in record.sharing else ()
+    if result.get("failed") and (refusing := logins.refused_by_all(stores, str(result.get("msg", "")))):
+        return {"locked_out": {step.tier: refusing}}
+    return {"migrated": [step.tier]}
 
 
 def without_lock(keeper: str, answer: Json) -> str:

@@ -102,6 +102,11 @@ def with_points(run: Run, planned: t.Iterable[Turns]) -> list[Turns]:
     return found
 
 
+def cost_of_return(apps: t.Sequence[str]) -> str:
+    """Says what a rollback with data costs, wherever one is advised."""
+    return f"That stops {', '.join(apps)} meanwhile, and sets aside all that was written since the migration."
+
+
 def command(do: str, **request: object) -> str:
     return shlex.join(["platform-backup", "point", f"--request={json.dumps({'do': do, **request})}"])
 

@@ -93,7 +93,7 @@ def test_a_rollback_stops_the_member_that_never_had_the_release():
     world.check_serving = lambda: None
     run, _made = attempt(world, "")
     assert world.running() == {"new"} and not world.members["web", "c"].slots and world.is_tidy()
-    assert not run.succeeded() and run.record.advice == [["deploy"]]
+    assert run.succeeded() and "web on c is stopped" in run.record.left[0] and run.record.advice == [["deploy"]]
     assert attempt(world, "new")[0].succeeded() and running(world) == dict.fromkeys("abc", "new")
 
 
