@@ -17,6 +17,7 @@
 
 - name: Trust both CAs everywhere
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: Switch issuing to the new CA
   import_playbook: internal/ca_phase.yml
@@ -25,6 +26,7 @@
 
 - name: Hand out certificates of the new CA
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: Remove the old CA once no server uses it
   import_playbook: internal/ca_phase.yml
@@ -33,6 +35,7 @@
 
 - name: Trust only the new CA everywhere
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: Put the old CA's key aside
   import_playbook: internal/ca_phase.yml

@@ -35,6 +35,7 @@
     # On empty hosts every image is new.
     image_scan_gate: false
     backup_paused: true
+    __keeps_code: true
 
 - name: Restore the data
   import_playbook: restore.yml
@@ -56,3 +57,5 @@
     image_scan_gate: false
     # No release runs that a test could compare with.
     test_release_skip: true
+    # The backups have just been restored, and have these data.
+    recovery_point_skip: true

@@ -17,4 +17,4 @@
 
 - name: Set up the new hosts, and roll the tiers
   import_playbook: internal/deploy.yml
-  vars: {options_whole: true}
+  vars: {options_whole: true, __keeps_code: true}

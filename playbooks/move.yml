@@ -47,3 +47,5 @@
 
 - name: Check the platform on its new server
   import_playbook: internal/deploy.yml
+  # The old server still has the data, and this one has no backups yet.
+  vars: {recovery_point_skip: true}

@@ -71,6 +71,7 @@
 
 - name: Converge the other hosts
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: Remove what is left on the host
   hosts: "{{ remove_host | default('nobody') }}"

@@ -7,6 +7,7 @@
 # - `tier` (required): a tier or an application.
 # - `platform_restart`: restart the members of this tier, even if nothing has changed.
 # - `deploy_overwrite`: `true` deploys this checkout although it lacks what was deployed last.
+# - `recovery_point_skip`: `true` migrates and starts a release even if no recovery point can be made before it.
 # - `test_release_skip`: `true` deploys a release without the test that its application requires.
 #
 # The `rollout_*` variables of the role rollout apply, such as `rollout_policy` and `rollout_probe`.

@@ -13,6 +13,7 @@
 
 - name: Accept the new secrets
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: Go to step 2
   import_playbook: internal/secret_step.yml
@@ -20,6 +21,7 @@
 
 - name: Use the new secrets
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: Go to step 3
   import_playbook: internal/secret_step.yml
@@ -27,6 +29,7 @@
 
 - name: Refuse the old secrets
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: Go to step 4
   import_playbook: internal/secret_step.yml
@@ -34,6 +37,7 @@
 
 - name: Remove the old logins
   import_playbook: internal/deploy.yml
+  vars: {__keeps_code: true}
 
 - name: End the rotation
   import_playbook: internal/secret_step.yml

@@ -6,9 +6,11 @@
 # Options:
 # - `deploy_app`: deploy only this application. If another one has to change too, the plan says why.
 # - `deploy_overwrite`: `true` deploys this checkout although it lacks what was deployed last.
+# - `remove_apps`: applications that the inventory no longer has, separated by commas. Without it, none is removed.
 # - `leave_data`: applications that may stop using their present database, bucket or volume, separated by commas. Nothing is deleted.
 # - `forget_data`: former applications whose data you have removed. Their data is no longer listed or backed up.
 # - `resume_apps`: applications to start although a restore of their data has not ended, or `all`.
+# - `recovery_point_skip`: `true` migrates and starts a release even if no recovery point can be made before it.
 # - `test_release_skip`: `true` deploys a release without the test that its application requires.
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml

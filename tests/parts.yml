@@ -230,11 +230,11 @@ disk:
   minutes: 7
   rare: true
 repairs:
-  run: pytest tests/e2e/one_host/test_repairs.py
+  run: pytest tests/e2e/one_host/test_stopped_releases.py tests/e2e/one_host/test_repairs.py
   lane: one-host
-  minutes: 6
+  minutes: 10
   rare: true
-  paths: [docs/runbooks]
+  paths: [docs/runbooks, "programs/backup/point*", "plugins/*/_rollout/steps", cli/corrente/changes.py]
 singleton:
   run: pytest tests/e2e/one_host/test_singleton.py
   lane: one-host

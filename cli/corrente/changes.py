@@ -11,7 +11,9 @@ import typing as t
 
 import click
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result
 from corrente import new_routes, playbooks, summary
+from corrente.confirmation import confirm_removal
 from corrente.direct import defects
 from corrente.direct.children import Children
 from corrente.edits import Entries
@@ -29,7 +31,27 @@ class Deployment:
         self.app, self.is_valid = options.get("deploy_app", ""), False
 
     def run(self, full: bool, before_playbook: t.Callable[[], None] = lambda: None) -> None:
-        """A ``full`` one begins in site.yml, which compares more. Raises Failure."""
+        """A ``full`` one begins in site.yml, which compares more. It asks before it removes an application.
+
+        Raises Failure.
+        """
+        with run_result.collecting() as path:
+            while True:
+                try:
+                    self.attempt(full, before_playbook)
+                    return
+                except Failure:
+                    if not (names := run_result.read(path).get("unconfirmed")):
+                        raise
+                    # Nothing was rolled out, so an edit is undone like one that validation refuses.
+                    self.is_valid = False
+                    if not os.isatty(0):
+                        raise
+                confirm_removal(names)
+                run_result.note(unconfirmed=[], failed_tasks=[])
+                self.options["remove_apps"] = ",".join(names)
+
+    def attempt(self, full: bool, before_playbook: t.Callable[[], None]) -> None:
         way_out = self.project.command(" ".join(filter(None, ["deploy", self.app, "--full"])))
         with defects.reported(way_out), Children(self.inventory) as children:
             if not (full or begins_in_playbook(children, "site")):

@@ -7,7 +7,6 @@ import contextlib
 import functools
 import os
 import sys
-import tempfile
 import typing as t
 
 import click
@@ -38,8 +37,7 @@ def output_to_stderr() -> t.Iterator[None]:
 def document(keys: t.Sequence[str]) -> t.Iterator[None]:
     """Prints it however the context ends. A key that the run has not come to is null."""
     status, message = 0, ""
-    with tempfile.NamedTemporaryFile(prefix="corrente-") as file:
-        os.environ[run_result.VARIABLE] = file.name
+    with run_result.collecting() as path:
         try:
             with output_to_stderr():
                 yield
@@ -47,8 +45,7 @@ def document(keys: t.Sequence[str]) -> t.Iterator[None]:
             status, message = ending_of(error)
             raise
         finally:
-            del os.environ[run_result.VARIABLE]
-            noted = run_result.read(file.name)
+            noted = run_result.read(path)
             cause = "\n".join([*noted.get("failed_tasks", ()), message]) if status else None
             found = {"ok": not status, "status": status, "error": cause}
             for key in keys:

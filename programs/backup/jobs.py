@@ -102,6 +102,7 @@ def back_up(
     parts: t.Sequence[str] = (),
     collected: t.Callable[[Json], t.Mapping[str, str]] = lambda _manifest: {},
     cut: Cut | None = None,
+    stored: t.Callable[[], None] = lambda: None,
 ) -> Json:
     """Bring the system's set up to date and take it as a snapshot at every repository that can be reached.
 
@@ -110,6 +111,7 @@ def back_up(
 
     A recovery point needs only some `parts`, so its state is not stored. `collected` gets the manifest before restic,
     and returns further tags for the snapshot. The `cut` is for a backup at one moment with other stores.
+    `stored` is called whenever a repository has taken the snapshot.
     """
     system, config, home = system_of(settings, tier), settings.tiers[tier], settings.set_of(tier)
     with locked(home.with_suffix(".lock")):
@@ -138,7 +140,7 @@ def back_up(
             tags = collected(manifest)
             problems += filter(None, [manifest.get("failed")])
             state.update({key: manifest[key] for key in ("oplog", "dumped", "gap", "pause") if key in manifest})
-            problems += store(settings, tier, manifest, state, tags)
+            problems += store(settings, tier, manifest, state, tags, stored)
             if state["kept"]:
                 state["end"] = manifest["to"]
                 state.update(success=now, recovery_point=manifest["to"], notes=manifest.get("notes", []))
@@ -204,6 +206,7 @@ def store(
     manifest: Json,
     state: Json,
     tags: t.Mapping[str, str] | None = None,
+    stored: t.Callable[[], None] = lambda: None,
 ) -> list[str]:
     """Give the set to every repository, and count in `state` those that took it. Returns what went wrong.
 
@@ -226,6 +229,7 @@ def store(
             # A set that swings with its log tells the size of its data, or it would seem to change every day.
             held = manifest.get("data_bytes", summary["total_bytes_processed"])
             state.update(kept=state["kept"] + 1, bytes=held, added=summary["data_added_packed"])
+            stored()
     if silent or manifest.get("hosts_off"):
         state["silent_hosts"] = max(len(silent), len(manifest.get("hosts_off", ())))
     return problems

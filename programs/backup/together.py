@@ -9,6 +9,7 @@ from __future__ import annotations
 import concurrent.futures
 import contextlib
 import dataclasses
+import functools
 import json
 import time
 import typing as t
@@ -68,18 +69,24 @@ class Together:
     data: t.Mapping[str, t.Sequence[str]]
     purpose: str
     apps: t.Sequence[str] = ()
+    # Gets a store, and what is being done with it. That is empty once a point has all that it needs of the store.
+    progress: t.Callable[[str, str], None] = lambda _tier, _work: None
     # By store: its part as soon as later writes no longer reach it, and the state of its backup at the end.
     parts: dict[str, concurrent.futures.Future[Part]] = dataclasses.field(default_factory=dict)
     states: dict[str, Json] = dataclasses.field(default_factory=dict)
+    # By store, whether a repository has its snapshot. The first one that takes it is enough.
+    stored: dict[str, concurrent.futures.Future[bool]] = dataclasses.field(default_factory=dict)
 
     def take(self, taken: t.Callable[[Point], None] = lambda _point: None) -> Point:
-        """Returns once the repositories have the backups. ``taken`` gets the point before that."""
+        """Returns once the repositories have the backups. ``taken`` gets the point as soon as one has it."""
         began = time.time()
         self.parts = {tier: concurrent.futures.Future() for tier in self.data}
+        self.stored = {tier: concurrent.futures.Future() for tier in self.data}
         with concurrent.futures.ThreadPoolExecutor(len(self.data) or 1) as pool:
             with contextlib.ExitStack() as stack:
                 for tier in self.data:
                     self.prepare_log(tier)
+                    self.progress(tier, "waiting for another backup")
                 stack.enter_context(locked(self.settings.directory / LOCK))
                 writers = self.writers(stack)
                 meeting = Meeting(self.data, self.settings.max_pause if writers.connections else 0)
@@ -90,12 +97,25 @@ class Together:
                 meeting.conduct(writers.paused)
             point = self.point_of(meeting, began)
             point["notes"] = writers.problems
+            if self.purpose == ROLLOUT:
+                point["problems"] += self.not_stored(point["data"])
             taken(point)
         return point
+
+    def not_stored(self, tiers: t.Iterable[str]) -> list[str]:
+        """Waits until a repository has each snapshot, and returns the failures. A position in a log has none."""
+        snapshots = [tier for tier in tiers if not system_of(self.settings, tier).REPLAYS]
+        return [f"{tier}: {self.states[tier]['problem']}" for tier in snapshots if not self.stored[tier].result()]
+
+    def end_store(self, tier: str, is_stored: bool) -> None:
+        if not self.stored[tier].done():
+            self.stored[tier].set_result(is_stored)
+            self.progress(tier, "")
 
     def prepare_log(self, tier: str) -> None:
         """A new base may take hours, for which the other stores must not wait with their locks."""
         if system_of(self.settings, tier).REPLAYS and lacks_base(self.settings, tier):
+            self.progress(tier, "making a backup first, since it has no recent one")
             self.states[tier] = back_up(self.settings, tier, defers=self.purpose != RESTORE)
 
     def writers(self, stack: contextlib.ExitStack) -> Writers:
@@ -113,6 +133,7 @@ class Together:
 
     def take_store(self, tier: str, meeting: Meeting, is_moment: bool) -> None:
         try:
+            self.progress(tier, "copying its data")
             if self.purpose != RESTORE and recovery(self.settings).get(tier, 0) is None:
                 raise Failure("UNSURE", "A disaster recovery has not brought its data back.")
             if system_of(self.settings, tier).REPLAYS:
@@ -125,6 +146,7 @@ class Together:
             self.states.setdefault(tier, {"kept": 0, "problem": said(exc)})
         finally:
             meeting.leave(tier)
+            self.end_store(tier, is_stored=False)
 
     def take_position(self, tier: str, meeting: Meeting) -> None:
         system, config, ca_file = system_of(self.settings, tier), self.settings.tiers[tier], self.settings.ca_file
@@ -157,11 +179,13 @@ class Together:
             part = Part(round(manifest["to"], 3), [name for name in names if held is None or name in held])
             self.parts[tier].set_result(part)
             meeting.ended.wait()
+            self.progress(tier, "storing the copy in the repository")
             if self.purpose == RESTORE:
                 return {epochs.REPLACED: "1"}
             return cuts.tags_of(meeting, [tier] if manifest.get("failed") else []) if is_moment else {}
 
-        state = back_up(self.settings, tier, self.purpose == SCHEDULE, names, collected, Cut(meeting, tier))
+        stored = functools.partial(self.end_store, tier, is_stored=True)
+        state = back_up(self.settings, tier, self.purpose == SCHEDULE, names, collected, Cut(meeting, tier), stored)
         self.states[tier] = state
         raise_unless_taken(self.parts[tier], state)
 

@@ -96,7 +96,8 @@ def status(settings: Settings, tiers: t.Sequence[str]) -> Json:
 def point(settings: Settings, request: Json) -> t.Mapping[str, t.Any]:
     match request["do"]:
         case "make":
-            return point_making.make(settings, request["point"], request["seconds"])
+            options = {name: request[name] for name in ("required", "interval") if name in request}
+            return point_making.make(settings, request["point"], request["seconds"], **options)
         case "check":
             check(settings, request["point"])
             return {}

@@ -48,6 +48,7 @@ PLATFORMS[SINGLETON] = "abc", {"web": "bc", "beat": "ab"}
 EMPTY, LIVES = ", empty", "lives"
 PLACES = {"web": ("ab", "bc", "abc"), "job": ("a", "b", "c"), "beat": ("a", "c", "ab", "bc", "abc")}
 BAD = (CRASHES, ERRS, HALF)
+UNSAVED = ("failing", "skipped", "slow")
 INVITED = {"off": ("release", "rollback"), "rollback": ("on", "teammate"), "on": ("deploy", "data"), "data": ("undo",)}
 # The calls at which a fault strikes. The empty word stands for any call.
 WORDS = ("", "", "record", "record", "active", "retired", "proven", "proven", "desired_state", "novacorrente.tier")
@@ -323,6 +324,28 @@ class World:
             promise(self.running() == known and not self.faults(), "A bad release was not rolled back.")
         self.versions = dict(self.good)
 
+    def do_unsaved(self, step):
+        """A migration while backups are `failing` or `slow`. With `skipped` they fail, and the operator goes on."""
+        self.backups.point_trouble = "slow" if step.detail == "slow" else "failing"
+        if step.detail == "slow":
+            self.do_release(dataclasses.replace(step, detail=MIGRATES))
+        else:
+            self.release_without_point(step, skips=step.detail == "skipped")
+        self.backups.point_trouble = ""
+
+    def release_without_point(self, step, skips):
+        data, running, was_whole = self.backups.data, self.running(), self.is_whole()
+        self.versions["web"] = version = f"v{self.runs}{MIGRATES}"
+        made = self.attempt(step, "deploy", must_succeed=was_whole and skips, recovery_point_skip=skips)
+        if skips:
+            self.good, self.attempted = dict(self.versions), None
+            return
+        promise(self.backups.data == data and not made.succeeded, "A migration has run while backups were failing.")
+        promise(version not in self.running()["web"], "A release has started without its recovery point.")
+        if was_whole and not made.has_struck:
+            promise(self.running() == running and "FULL" in made.run.problems()[0], "The refusal lacks its cause.")
+        self.versions = dict(self.good)
+
     def do_deploy(self, step):
         points = len(self.backups.points)
         catches_up = self.known == self.running() == {app: {version} for app, version in self.versions.items()}
@@ -450,7 +473,11 @@ def next_step(world, last, chance):
         word = chance.choice(WORDS)
         number = chance.randrange(len(world.hosts) * (25 if not word else 4 if word in ("record", "desired_state") else 2))
         fault = Fault(chance.choice(("kill", "kill", "lose", "drop")), word, number, chance.random() < 0.5)
-    return Step(name, detail, fault, chance.randrange(2**16))
+    seed = chance.randrange(2**16)
+    # By the step's seed, so that the draws of all other steps stay as tests know them.
+    if (name, detail) == ("release", MIGRATES) and seed % 8 < len(UNSAVED):
+        name, detail = "unsaved", UNSAVED[seed % 8]
+    return Step(name, detail, fault, seed)
 
 
 def next_in_life(world, last, chance):

@@ -28,6 +28,8 @@ class Backups:
         self.undo = {}
         # What goes wrong in the next exchange: it is `refused` before its first change, or it `breaks`.
         self.trouble = ""
+        # What happens to the next recovery point: backups are `failing`, or it is `slow`. And the requests so far.
+        self.point_trouble, self.requests = "", 0
         # The data of the newest backup, whether the store has lost them, and recovery.json, if there is that file.
         self.newest, self.is_lost, self.recovery = self.data, False, None
 
@@ -107,8 +109,15 @@ class Backups:
         self.points.insert(0, {**point, "began": now, "time": now, "problems": []})
         return self.points[0]
 
-    def point_make(self, point, seconds):
-        return printed(self.add(point))
+    def point_make(self, point, seconds, required, interval):
+        self.requests += 1
+        if self.point_trouble == "slow" and self.requests % 3:
+            return printed({"working": f"{interval} s so far."})
+        if self.point_trouble != "failing":
+            return printed(self.add(point))
+        failed = {**point, "data": {}, "began": time.time(), "time": time.time(), "problems": [f"{STORE}: FULL"]}
+        self.points[:0] = [] if required else [failed]
+        return printed(failed)
 
     def point_list(self):
         return printed({"points": self.points})

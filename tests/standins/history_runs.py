@@ -11,6 +11,7 @@ import shlex
 from cluster_simulation import HostContext
 from history_backups import STORE
 from history_hosts import ERRS, HALF, MIGRATES
+from simulated_hosts import promise
 from simulated_playbooks import ON_CONTROLLER, Playbook, Stores
 from simulation import VARIABLES, Platform
 
@@ -18,7 +19,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree i
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.stored import Fence
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers, removed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds, stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
@@ -112,7 +113,7 @@ class Checkout(Platform):
         return self.versions.get(tier) or "".join(self.world.hosts)
 
     def inspect(self, host):
-        apps = [name for name in self.versions if Releases(host.root, name).own_paths()]
+        apps = [name for name in APPS if Releases(host.root, name).own_paths()]
         stored = host.fingerprints.keys() & {SYSTEM, SERVICES}
         parts = {part: {"inputs": host.fingerprints[part], "tiers": [], "apps": apps} for part in stored}
         for name, release in host.services.items():
@@ -137,7 +138,8 @@ class Checkout(Platform):
     def survey(self):
         members = {host: found["members"] for host, found in self.inspected.items()}
         is_first = all(members.get(host) == [] for host in self.hosts)
-        return Survey(members, is_first, leftovers=leftovers(self.catalog, self.inspected))
+        removals = removed(self.catalog, {name: {} for found in self.inspected.values() for name in found["apps"]})
+        return Survey(members, is_first, leftovers=leftovers(self.catalog, self.inspected), removals=removals)
 
     def unchanged(self):
         """As Inputs.unchanged."""
@@ -165,6 +167,9 @@ class Checkout(Platform):
         given = {"payload": payload_of(version, host), "images": [f"r/{tier}:{version}"]}
         given["slots"] = {"a": 8001, "b": 8002} if tier == "web" else None
         return [calls.Call("release", {"state": "staged", "tier": tier, **given})]
+
+    def flag(self, name, default=False):
+        return self.variables.get(name, default)
 
     def left_open(self, _host):
         return False
@@ -216,13 +221,14 @@ class Attempt:
     def recover(self):
         """Has the plays of playbooks/disaster_recovery.yml."""
         shared = {"needs_all": True, "__recovery_holds": True}
-        yield from self.play("recovery", **shared)
+        yield from self.play("recovery", **shared, **{"__keeps_code": True})
         if self.succeeded:
             tiers = ",".join(stores.restorable(self.checkout.data.backups))
             options = {"restore_to": "newest", "restore_safety_copy": False, "restore_recovers": True}
             yield from self.play("restore", restore_tier=tiers, **options, **shared)
         if self.succeeded:
-            yield from self.play("end of recovery", {"restore_done": self.run.record.result}, **shared)
+            facts = {"restore_done": self.run.record.result}
+            yield from self.play("end of recovery", facts, recovery_point_skip=True, **shared)
 
     # The calls
 
@@ -350,6 +356,10 @@ class Attempt:
     def app_command(self, _host, tier, **_more):
         version, backups = self.checkout.versions[tier], self.world.backups
         if version.endswith((MIGRATES, HALF)):
+            # The migration of a release that has run before may be repeated.
+            may_go = version in backups.data or self.checkout.flag("recovery_point_skip")
+            has_point = any(each["name"] == self.run.rollout["run"] and not each["problems"] for each in backups.points)
+            promise(has_point or may_go or not self.run.desired.apps[tier].set, "A migration has no recovery point.")
             backups.change({*backups.data, version})
         return {"failed": True, "msg": "before_deploy ended with code 1."} if version.endswith(HALF) else {}
 

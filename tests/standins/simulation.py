@@ -184,13 +184,13 @@ class Attempt:
             due += advance(branch, answer, lambda _news: 0)
 
     def check_migration(self, call, answer):
-        """Only a backup host that stays away, or that refuses the point, lets a migration go without one."""
+        """No migration begins unless the last request for a point has got one."""
         if "platform-backup" in call.command:
             promise(self.is_confirmed, "A recovery point was made without a check of the lock.")
-            self.lacks_point = bool(answer.get("lost")) and call.host not in self.hung
+            self.lacks_point = bool(answer.get("failed"))
         if call.arguments.get("key") in ("before_deploy", "after_deploy"):
             promise(self.is_confirmed, "A migration began without a check of the lock.")
-            promise(not self.lacks_point, "A dropped connection has cost a migration its recovery point.")
+            promise(not self.lacks_point, "A migration began without its recovery point.")
         self.is_confirmed = call.module == "rollout_lock" and "since" in answer
 
     def answer(self, call, fault):
@@ -230,7 +230,9 @@ def check_ending(attempt, run, release):
         promise(world.running() == {"old"}, "A failed run has left its release on a member.")
     faulty = attempt.made[attempt.number] if attempt.fault else calls.Call()
     if attempt.fault == "fail" and "platform-backup" in faulty.command and release not in BAD:
-        promise(run.succeeded() and "Warning" in run.notes()[0], "A failed recovery point has stopped the rollout.")
+        promise(not run.succeeded() and world.running() == {"old"}, "A release has started without its point.")
+    if attempt.fault == "drop" and "platform-backup" in faulty.command and release not in BAD:
+        promise(run.succeeded(), "A dropped connection has cost a migration its recovery point.")
     points = [number for number, call in enumerate(attempt.made) if "platform-backup" in call.command]
     most = 2 if attempt.fault in ("drop", "hang") else 1
     is_first = run.record.rollout.get("run") == "run-0003"

@@ -28,6 +28,8 @@ from corrente.project import Project, pass_project
 @click.option("--wait", is_flag=True, help="Wait until another rollout has ended.")
 @click.option("--overwrite", is_flag=True, help="Deploy although this checkout lacks what was deployed last.")
 @click.option("--skip-test", is_flag=True, help="Deploy without the release test that an application requires.")
+@click.option("--skip-recovery-point", is_flag=True, help="Migrate even if no recovery point can be made.")
+@click.option("--remove", metavar="APPS", help="Remove these without a question. The inventory no longer has them.")
 @click.option("--leave-data", metavar="APPS", help="Let these go on without data that they have. Nothing is deleted.")
 @click.option("--forget-data", metavar="NAMES", help="No longer list and back up the data of removed applications.")
 @json_option("findings", "plan", "probe")
@@ -47,6 +49,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
     if place := given.pop("build_on"):
         os.environ[BUILD_ON] = place
     given["test_release_skip"], full = given.pop("skip_test"), given.pop("full")
+    given["recovery_point_skip"], given["remove_apps"] = given.pop("skip_recovery_point"), given.pop("remove")
     overwrite = given["deploy_overwrite"] = given.pop("overwrite")
     if given.pop("wait"):
         click.get_current_context().with_resource(lock.awaited(inventory))

@@ -33,7 +33,7 @@ def backups_elsewhere(inventory: Inventory) -> list[str]:
 def remove_command(project: Project, delete_data: bool, yes: bool) -> None:
     """Take the whole platform off its hosts. Data and backups stay, and `corrente deploy` finds them again.
 
-    To remove one application, delete its entry in platform_apps and deploy.
+    To remove one application, delete its entry in platform_apps, deploy, and confirm.
 
     \b
       corrente remove

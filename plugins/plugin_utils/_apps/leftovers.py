@@ -31,6 +31,16 @@ def leftovers(catalog: t.Mapping[str, Entry], facts: Facts) -> dict[str, dict[st
     return found
 
 
+def removed(catalog: t.Mapping[str, Entry], running: t.Mapping[str, t.Mapping[str, t.Any]]) -> list[str]:
+    """Returns the applications that are to run nowhere. ``running`` has the record of each one that runs.
+
+    One that moves to other hosts stays, and so does one that is renamed: a new application has its data name.
+    """
+    wanted = {name: entry for name, entry in catalog.items() if entry["hosts"]}
+    heirs = {entry["backup"]["data_name"] for name, entry in wanted.items() if name not in running}
+    return sorted(name for name in running.keys() - wanted.keys() if running[name].get("data_name", name) not in heirs)
+
+
 def with_leftovers(catalog: t.Mapping[str, Entry], facts: Facts, remote: t.Iterable[t.Mapping[str, t.Any]] = ()) -> Catalog:
     """The catalog as the firewall must see it. A member serves until the edge has forgotten it, and finishes its work after that.
 

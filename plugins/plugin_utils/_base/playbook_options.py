@@ -30,7 +30,7 @@ NEVER_EMPTY = ("restore_safety_copy", "rollout_probe", "rollout_keeper")
 # For extra_variables.py. These options are text, whatever YAML makes of them.
 TEXTS = (
     "alert_test_only", "forget_data", "leave_data", "resume_apps", "rollback_to", "move_from", "move_via",
-    "rollback_app", "rollback_point", "remove_confirm", "restore_app", "restore_point",
+    "rollback_app", "rollback_point", "remove_confirm", "remove_apps", "restore_app", "restore_point",
     *NAMING_TIERS, *PATTERNS, "backup_tier", "contract_confirm", "db_import_app", "db_import_confirm", "db_import_file",
     "db_import_from", "db_import_host", "db_import_service", "gate_expect_version", "gate_forced_because", "gate_phase",
     "gate_policy", "images_update", "mongodb_finalize_confirm", "neo4j_rebuild_from", "plan_file",
@@ -48,6 +48,7 @@ WITH_DEFAULT = (
     "rollback_reminder", "run_tables", "run_timeout", "scan_only_with_gate", "secrets_singly", "validate_online",
     "preview_action", "preview_hours", "restore_json", "restore_online", "test_release_skip",
     "deploy_overwrite", "move_timeout", "update_retry", "restore_check", "remove_data", "restore_together",
+    "recovery_point_skip", "remove_apps",
 )  # fmt: skip
 ALL = frozenset({*TEXTS, *WITH_DEFAULT, *CHOICES, *NEVER_EMPTY})
 
@@ -91,6 +92,8 @@ def refused(given: t.Mapping[str, t.Any], tiers: list[str], left_out: t.Sequence
     for name, more in (("leave_data", []), ("resume_apps", ["all"])):
         if set(names_in(given.get(name))) - {*tiers, *more}:
             found.append(f"{name} is {given[name]}; it has to name some of {', '.join([*tiers, *more])}.")
+    if kept := ", ".join(name for name in names_in(given.get("remove_apps")) if name in tiers):
+        found.append(f"remove_apps names {kept}, which the inventory still has; delete its entry, or leave it out.")
     return found + time_problems(text_of(given, "restore_to"))
 
 

@@ -15,7 +15,7 @@ import typing as t
 
 from ...module_utils._host import moves
 from .._awx import revisions
-from .._base import failed_commands
+from .._base import failed_commands, run_result
 from .._base.values import plain
 from .._monitoring import notifications, silences
 from .._rollout.calls.answers import LockAnswer
@@ -98,6 +98,8 @@ class Driver:
             self.ended.set()
         self.show_warnings()
         record = self.site.run.record
+        if record.unconfirmed:
+            run_result.note(unconfirmed=record.unconfirmed)
         # A later play of the same run stops a probe that has watched a change.
         if not record.place.handed and (record.ending or not record.prober):
             self.probe.close()

@@ -213,6 +213,7 @@ class Result(t.TypedDict, total=False):
     # Of silences by URL, of a recovery point, and of a host's maintenance.
     ids: dict[str, str]
     has_point: bool
+    lacks_point: bool
     rebooted: float
     waits: str
 

@@ -16,6 +16,12 @@ __awx_questions:
     help: With true, this commit is deployed although it lacks what was deployed last.
     choices: &boolean ["true", "false"]
     default: "false"
+  recovery_point_skip:
+    title: Without a recovery point
+    help: With true, a release is migrated even if no recovery point can be made. The migration cannot be undone.
+    choices: *boolean
+    default: "false"
+  remove_apps: {title: Remove, help: "Applications that this commit removes, separated by commas. Blank for none."}
   rollback_tier: {title: Tier, help: The tier or application to roll back. Blank for the whole platform.}
   rollback_to: {title: Release, help: "A release that is kept, or its image's tag. Blank for the last known good one."}
   rollback_app: {title: Application, help: The application to roll back with its data., required: true}
@@ -93,13 +99,14 @@ __awx_templates:
     label: daily
     for: deployer
     description: Deploy the whole platform.
-    survey: [platform_restart, rollout_policy, rollout_forced_because, deploy_overwrite]
+    survey: [platform_restart, rollout_policy, rollout_forced_because, deploy_overwrite, recovery_point_skip,
+             remove_apps]
     check: true
   rolling_update:
     label: releases
     for: deployer
     description: Validate, then roll out one tier.
-    survey: [tier, platform_restart, rollout_policy, rollout_forced_because, deploy_overwrite]
+    survey: [tier, platform_restart, rollout_policy, rollout_forced_because, deploy_overwrite, recovery_point_skip]
     check: true
   tier:
     label: releases

@@ -8,7 +8,7 @@ rollout_forced_because: ""
 rollout_gate_interval: 2.0
 rollout_gate_healthy_time: 30.0
 rollout_gate_deadline: 300.0
-rollout_recovery_point_seconds: 120
+rollout_recovery_point_seconds: 14400
 rollout_start_deadline: 900
 rollout_probe: true
 rollout_parallel: true

@@ -49,10 +49,10 @@ argument_specs:
         default: 300.0
       rollout_recovery_point_seconds:
         description: >-
-          How long a rollout waits for the recovery point of an application. It then warns, and goes on without one.
+          How long a rollout waits for the recovery point of an application. It then stops before the migration.
           With 0 it makes none.
         type: int
-        default: 120
+        default: 14400
       rollout_start_deadline:
         description: >-
           Seconds within which a new release must have started. A database that recovers from its log opens no port until it is done; a release that is not up

@@ -70,7 +70,7 @@ def neighbours():
         prod.play("neighbours")
         yield
     finally:
-        file.unlink()
+        file.write_text(json.dumps({"remove_apps": list(APPS)}))
 
 
 def test_a_pod_uses_postgresql_and_other_applications_and_is_called_from_a_host(neighbours):

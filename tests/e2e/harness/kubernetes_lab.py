@@ -123,6 +123,10 @@ def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[s
         "registry_images": images,
     }
     settings.pop("backup_schedules")
+    # Each test has its own applications, and removes those of the earlier ones.
+    before = (yaml.safe_load(SETTINGS.read_text()) if SETTINGS.exists() else None) or {}
+    earlier = {*before.get("platform_apps", ()), *before.get("remove_apps", ())}
+    settings["remove_apps"] = sorted(earlier - set(variables.get("platform_apps", ())))
     SETTINGS.write_text(yaml.safe_dump({**settings, **variables}))
     (INVENTORY / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}}}))
 

@@ -50,7 +50,10 @@ def deploy_as_advised():
     for hosts, command in re.findall(r"(?s)TIER_LEFT on (.*?)[:\n].*?Stop it there: (.*? docker stop)", refusal):
         for host in support.hosts() if hosts == "all hosts" else hosts.split(", "):
             support.ssh(host, command)
-    demo.typed(f"corrente deploy --leave-data {','.join(set(re.findall('--leave-data ([a-z]+)', refusal)))}")
+    command = f"corrente deploy --leave-data {','.join(set(re.findall('--leave-data ([a-z]+)', refusal)))}"
+    # On a terminal, this is a question.
+    removal = re.search("--remove [a-z,]+", demo.typed(command, succeeds=False).text)[0]
+    demo.typed(f"{command} {removal}")
 
 
 def get(path):

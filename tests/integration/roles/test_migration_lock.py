@@ -12,10 +12,12 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, turns
 
 MIGRATED = "No member of web was changed"
+POINT = json.dumps({"name": "run-0003", "data": {"volumes": ["web/files"]}, "problems": []})
 # What the backup host does to the lock, the lock host, and what people are told.
 CASES = {
     "held": ("", "a", MIGRATED),
     "taken during the point": ("rm journal/lock.json", "a", "This rollout has lost the lock"),
+    "no point": ("""echo '{"problem": "FULL"}'; exit""", "a", "No recovery point could be made"),
     "no lock host": ("", "gone", "The lock on gone cannot be checked"),
 }
 
@@ -57,7 +59,7 @@ class ActionModule(ActionBase):
         "play.json": [{"hosts": "a", "gather_facts": False, "ignore_unreachable": True, "tasks": steps}],
         "action_plugins/begin_record.py": plugin,
         "journal/lock.json": {"run": rollout["run"], "since": 0},
-        "bin/platform-backup": f'#!/bin/sh\ncd {tmp_path}\n{meanwhile}\necho \'{{"problem": "none is made"}}\'\n',
+        "bin/platform-backup": f"#!/bin/sh\ncd {tmp_path}\n{meanwhile}\necho '{POINT}'\n",
         "bin/docker": "#!/bin/sh\n",
     }
     write_files(tmp_path, files)

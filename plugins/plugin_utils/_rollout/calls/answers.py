@@ -120,8 +120,9 @@ class CleanupAnswer(Answer):
 
 
 class Printed(t.TypedDict, total=False):
-    """Holds the output of `platform-backup point`. That of `make` is a Point."""
+    """Holds the output of `platform-backup point`. That of `make` is a Point, or says what it is `working` on."""
 
+    working: str
     problem: str
     unchanged: str
     points: list[Point]
@@ -155,14 +156,18 @@ class ProgramAnswer(Answer):
         try:
             return t.cast(Printed, dict(json.loads(last)))
         except ValueError:
-            # The shell does not find the program, or the program does not know the command.
-            if last.endswith("not found") or self.lacks_command:
+            if self.lacks_program:
                 return {"problem": "the backup host needs a run of site.yml first"}
             return {"problem": last or "it gave no answer"}
 
     @property
     def point(self) -> Point:
         return t.cast(Point, self.printed)
+
+    @property
+    def lacks_program(self) -> bool:
+        """Tells whether the shell does not find the program, or the program does not know the command."""
+        return (self.output.strip() or self.message.strip()).endswith("not found") or self.lacks_command
 
     @property
     def lacks_command(self) -> bool:

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 import typing as t
 
 from ....module_utils._desired import reconcile
@@ -16,7 +15,7 @@ from ..calls.requests import Calls, Together, ask
 from ..model import Json
 from ..run.state import DONE, LOST, REBUILT, RECORD, Run
 from ..steps import calls
-from ..steps.context import Settings, settings_of
+from ..steps.context import Settings, corrente, settings_of
 from ..turns.parallel import Turns
 from . import intent, operations
 
@@ -46,8 +45,7 @@ class Reconciler:
 
     def command(self, words: t.Sequence[str]) -> str:
         """Returns a command of `corrente` for this inventory."""
-        environment = str(self.settings.get("inventory_dir") or "").rpartition("/")[2]
-        return shlex.join(["corrente", *(["-e", environment] if environment else []), *words])
+        return corrente(self.settings, words)
 
     # The hosts
 

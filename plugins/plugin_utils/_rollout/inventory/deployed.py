@@ -12,7 +12,7 @@ from ansible.errors import AnsibleError
 from ....module_utils._release.model import NEW
 from ..._apps import known_clusters, left_data, ownership, relatives
 from ..._apps.inventory import Applications, former_clusters, reported_by
-from ..._apps.leftovers import fact_of, leftovers
+from ..._apps.leftovers import fact_of, leftovers, removed
 from ..._apps.load import clusters_of
 from ..._apps.records import VOLUMES, data_names_of
 from ..._backup import sharing
@@ -76,6 +76,7 @@ class Deployed:
             others=[host for host in own if host not in managed and host not in inputs.left_out],
             clusters=[] if is_limited else self.cluster_names(),
             leftovers=leftovers(inputs.catalog, {host: fact_of(own[host]) for host in own}),
+            removals=self.removals(own),
             left_stores=self.left_stores(),
             left_in_clusters=[name for host in own for name in own[host].get("__app_kubernetes_removed", ())],
             is_narrowed=self.is_narrowed(),
@@ -83,6 +84,14 @@ class Deployed:
             clusters_before=self.cluster_lists(has_ended=False),
             clusters_after={} if is_limited else self.cluster_lists(has_ended=True),
         )
+
+    def removals(self, hostvars: t.Mapping[str, Values]) -> list[str]:
+        """Returns the applications that a deployment would remove from the hosts and the clusters."""
+        records = {name: record for apps in self.running.values() for name, record in apps.items()}
+        names = {name for host in hostvars for name in self.running.get(host, ())}
+        names.update(row["name"] for own in hostvars.values() for row in own.get("app_kubernetes_left", ()))
+        names.update(records.keys() & self.inputs.catalog.keys())
+        return removed(self.inputs.catalog, {name: records.get(name, {}) for name in names})
 
     def left_stores(self) -> dict[str, list[str]]:
         """An inventory that accepts TIER_LEFT wants them to run."""

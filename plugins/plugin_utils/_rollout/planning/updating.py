@@ -79,6 +79,6 @@ def refusals(run: Run, plan: Plan, update: Update, accepted: t.Container[str]) -
 
 
 def has_failed(run: Run) -> bool:
-    """Tells whether the run speaks against the image. A lost host or a refused plan does not."""
+    """Tells whether the run speaks against the image. A lost host, a refused plan or a failed backup does not."""
     migrations = [outcome for (subject, _host), outcome in run.outcomes.items() if subject.endswith(EXPANSION)]
-    return run.rolls_back() or UNCLEAR in migrations
+    return not run.record.unpointed and (run.rolls_back() or UNCLEAR in migrations)

@@ -75,6 +75,10 @@ class Record:
     # The applications that have got a recovery point, and those whose migration may have reached the data.
     pointed: list[str] = dataclasses.field(default_factory=list)
     migrated: list[str] = dataclasses.field(default_factory=list)
+    # Those whose release has not begun for lack of a point.
+    unpointed: list[str] = dataclasses.field(default_factory=list)
+    # The applications that the run would have removed, and that nobody has confirmed.
+    unconfirmed: list[str] = dataclasses.field(default_factory=list)
     # By application, the databases that have refused the login of its migration.
     locked_out: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     # What a restore or a rollback with data has achieved, which heads any failure that follows.
@@ -114,7 +118,7 @@ class Record:
             self.outcomes[subject, host] = outcome
         for tier, answer in event.get("gates", {}).items():
             self.gates[tier, host] = answer
-        for name in ("problems", "notes", "times", "silent", "pointed", "migrated"):
+        for name in ("problems", "notes", "times", "silent", "pointed", "unpointed", "migrated"):
             getattr(self, name).extend(event.get(name, ()))
 
     def as_dict(self) -> dict[str, t.Any]:

@@ -20,6 +20,8 @@ class Survey:
     clusters: t.Sequence[str] = ()
     # By host, the `members` and the timers of `jobs` that the inventory no longer has.
     leftovers: t.Mapping[str, t.Mapping[str, t.Sequence[str]]] = dataclasses.field(default_factory=dict)
+    # The applications that run somewhere, and that the inventory no longer has under any name.
+    removals: t.Sequence[str] = ()
     # By host, the stores that have a member there although the host is not in their group.
     left_stores: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     # The applications that a cluster has and the inventory no longer has there.

@@ -23,10 +23,13 @@ def deployment(engine: Engine, recovered: t.Sequence[str] = ()) -> list[Phase]:
         set_up.check_images,
         set_up.ask_clusters,
         *opening(engine, deploys=True),
+        set_up.confirm_removals,
         *Replaced(engine).phases(recovered),
         set_up.record_lists,
         *set_up.phases(defers_monitoring=True),
         set_up.ask_other_hosts,
+        # Only now does the run know what the hosts in no tier have.
+        set_up.confirm_removals,
         set_up.announce_leftovers,
         engine.stage,
         set_up.install_other_packages,
@@ -44,8 +47,9 @@ def deployment(engine: Engine, recovered: t.Sequence[str] = ()) -> list[Phase]:
 
 def one_tier(engine: Engine) -> list[Phase]:
     """Rolls out the tier `rollout_only` on hosts that are set up."""
-    rollout = [engine.stage, *engine.planning(), *engine.rolling()]
-    return [SetUp(engine).check_images, *opening(engine, deploys=True), *rollout, *Ending(engine).phases()]
+    set_up = SetUp(engine)
+    rollout: list[Phase] = [set_up.confirm_removals, engine.stage, *engine.planning(), *engine.rolling()]
+    return [set_up.check_images, *opening(engine, deploys=True), *rollout, *Ending(engine).phases()]
 
 
 def rollback(engine: Engine) -> list[Phase]:

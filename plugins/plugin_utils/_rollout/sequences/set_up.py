@@ -7,6 +7,7 @@ import dataclasses
 import json
 import typing as t
 
+from ..._base.playbook_options import names_in
 from ..calls import kinds
 from ..calls.requests import Calls, Together, ask
 from ..engine import Engine, Phase
@@ -61,6 +62,27 @@ class SetUp:
         return [Tasks("ask_clusters", self.hosts[:1], "ask the clusters", {"clusters": clusters})]
 
     # Before the rollout
+
+    def confirm_removals(self) -> Calls[None]:
+        """Ends a run that would remove an application, or only its routes, unless `remove_apps` names it."""
+        if self.engine.only and not any(entry["kind"] == "edge" for entry in self.engine.tiers.values()):
+            return
+        confirmed = names_in(self.engine.settings.get("remove_apps"))
+        # By the record, one without hosts has never served, or was removed while a host was off.
+        idle = [name for name, app in self.run.desired.apps.items() if not app.hosts]
+        if not (names := [name for name in self.survey.removals if name not in (*confirmed, *idle)]):
+            return
+        listed = ",".join(sorted({*names, *set(confirmed).intersection(self.survey.removals)}))
+        command = self.engine.reconciler.command(["deploy", "--remove", listed])
+        cause = f"The inventory no longer has {', '.join(names)}."
+        how = f"run `{command}`. For a playbook, CI or AWX, set `remove_apps: {listed}` in the inventory or by -e."
+        if self.run.dry:
+            self.engine.warnings.append(f"{cause} A deployment has to confirm the removal: {how}")
+            return
+        self.run.record.unconfirmed = listed.split(",")
+        advice = f"If that is a mistake, restore the entries. To confirm the removal, which keeps the data, {how}"
+        self.engine.problem(f"{cause} No application was changed or removed.\n{advice}")
+        yield from self.engine.end_if_failed()
 
     def record_lists(self) -> Calls[None]:
         """Tells each host which data have lost their application, and which clusters are about to get one."""

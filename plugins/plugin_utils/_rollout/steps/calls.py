@@ -19,7 +19,7 @@ from ..calls.kinds import Command, LockNotes, Question
 from ..calls.requests import CONTROLLER, Call
 from ..model import BACK, DRY_RUN, MAINTENANCE, OLDER, RESTART, HostStep, Json, Rollout, Staged
 from ..run.state import Run
-from ..turns import outcome, points
+from ..turns import outcome
 from . import pages, steps
 from .context import Application, Context, Settings, Unresolved, settings_of
 
@@ -53,8 +53,6 @@ def of(at: HostStep, context: Context) -> t.Sequence[Call]:
             return [Command(holds.STOP.format(name=step.tier))]
         case steps.AfterRestore():
             return [app_command(at, step.name, context)]
-        case steps.RecoveryPoint():
-            return recovery_point(step, context)
         case steps.Migrate():
             return [app_command(at, step.key, context)]
         case steps.SmokeTest():
@@ -297,16 +295,6 @@ def app_command(at: HostStep, key: str, context: Context) -> Call:
     tier, root = at.step.tier, settings_of(context)["platform_root"]
     release, timeout = release_of(at, context.run)["release"], context.application(tier).before_deploy_seconds
     return kinds.AppCommand(tier=tier, root=root, key=key, release=release, timeout=timeout)
-
-
-def recovery_point(step: steps.RecoveryPoint, context: Context) -> list[Call]:
-    """Makes a point. The last two calls are made only if the first loses its connection, as the host may be up."""
-    seconds = float(settings_of(context)["rollout_recovery_point_seconds"])
-    command = points.command("make", point=points.before_rollout(context.run, step.tier), seconds=seconds)
-    hosts = hosts_off.acting(settings_of(context)["groups"].get("backup", ()))
-    if not hosts:
-        return []
-    return [Command(command, host=hosts[0]), lock(context.run, "renewed"), Command(command, host=hosts[0])]
 
 
 def after_migration(step: steps.AfterMigration, run: Run) -> list[Call]:

@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import shlex
 import typing as t
 
 from ..calls.requests import Call
@@ -38,6 +39,7 @@ class Settings(t.TypedDict, total=False):
     platform_prometheus_password: str
     probe_host: str
     registry_clean: bool
+    remove_apps: str | list[str]
     resume_apps: str | list[str]
     rollback_to: str
     rollout: Rollout
@@ -104,3 +106,9 @@ class Context(t.Protocol):
 def settings_of(context: Context) -> Settings:
     """Returns the host's variables with their types. Each is still resolved only when it is read."""
     return t.cast(Settings, context.variables)
+
+
+def corrente(settings: Settings, words: t.Sequence[str]) -> str:
+    """Returns a command of `corrente` for this inventory."""
+    environment = str(settings.get("inventory_dir") or "").rpartition("/")[2]
+    return shlex.join(["corrente", *(["-e", environment] if environment else []), *words])

@@ -7,13 +7,15 @@ from ..calls.requests import Asks
 from ..model import HostStep, Result
 from ..tiers.member import Member
 from ..tiers.table import HOOKS
-from . import calls, measured_canary, results, steps
+from . import calls, measured_canary, recovery_point, results, steps
 
 
 def perform(at: HostStep, context: calls.Context) -> Asks[Result]:
     """Takes a step that needs no task file. A variable that cannot be resolved fails the step."""
     step, name = at.step, at.step.name
     try:
+        if isinstance(step, steps.RecoveryPoint):
+            return (yield from recovery_point.make(step.tier, context))
         if isinstance(step, steps.MeasuredCanary):
             if measured_canary.is_measured(step.tier, context):
                 return (yield from measured_canary.watch(at, context))

@@ -7,20 +7,18 @@ import typing as t
 
 from ....module_utils._gate.contract import FAIL
 from ..calls import kinds
-from ..calls.answers import Answer, ProgramAnswer, SilenceAnswer
+from ..calls.answers import Answer, SilenceAnswer
 from ..calls.requests import CONTROLLER, Asks, Call, ask
 from ..model import HostStep, Json, Result
 from ..run.record import Record
 from ..tiers import logins
-from ..turns import outcome, points
+from ..turns import outcome
 from . import pages, steps
 from .calls import Unresolved, picked
 
 
 def perform(at: HostStep, calls: t.Iterable[Call]) -> Asks[Result]:
     """Makes each call, also after one has failed. The result has the lines for people in `said`."""
-    if isinstance(at.step, steps.RecoveryPoint):
-        return (yield from make_point(at.step.tier, list(calls)))
     answers: list[Result] = []
     failed: list[Result] = []
     silent, said, ids = [], [], {}
@@ -72,19 +70,6 @@ def first_unless_failed(calls_of: t.Callable[[str, str], t.Sequence[Call]], tier
     return answers[0].result
 
 
-def make_point(app: str, calls: t.Sequence[Call]) -> Asks[Result]:
-    """Makes a recovery point. Without one the rollout warns and goes on. Only an unconfirmed lock fails the step."""
-    if not calls:
-        return {"notes": [points.note(app, None)]}
-    made = ProgramAnswer((yield calls[0]))
-    if made.lost:
-        held = yield from ask(calls[1])
-        if held.failed or held.refused:
-            return unconfirmed(calls[1], held)
-        made = ProgramAnswer((yield calls[2]))
-    return {"notes": [points.note(app, made)], "has_point": not points.fault_of(made)}
-
-
 def unconfirmed(call: Call, answer: Answer) -> Result:
     """Returns the failure of a check of the lock that a migration depends on."""
     cause = answer.message
@@ -107,6 +92,8 @@ def events(at: HostStep, result: Json, record: Record, now: float) -> dict[str, 
             found["outcomes"] = {turn.subject: step.outcome} if step.outcome else {}
         case steps.RecoveryPoint() if result.get("has_point"):
             found["pointed"] = record.sharing[step.tier]["apps"]
+        case steps.RecoveryPoint() if result.get("lacks_point"):
+            found["unpointed"] = [step.tier]
         case steps.Migrate() if step.migrate != "plan":
             found.update(after_migration(step, result, record))
         case steps.Report():

@@ -41,17 +41,22 @@ def migrating_members(run: Run, tier: str) -> list[str]:
     return found
 
 
-def may_migrate(run: Run, name: str) -> bool:
-    """Tells whether the release has a command that migrates, or another image, which may migrate when it starts."""
-    has_command = bool({"migrate", "after_deploy"} & set(run.catalog[name]["hooks"]))
+def has_new_code(run: Run, name: str) -> bool:
+    """Tells whether an application gets another image. One that has only moved to another registry is the same."""
     app = run.desired.apps.get(name)
-    for host in migrating_members(run, name):
+    for host in migrating_members(run, name) if name in run.plan["tiers"] else ():
         staged = run.staged(name, host)
         new, old = (images_of(staged, release) for release in (staged["release"], staged["current"]))
         old = app.current.images if app and app.current else old
-        if has_command or not new or not old or new[0] != old[0]:
+        if not new or not old or new[0].rpartition("@")[2] != old[0].rpartition("@")[2]:
             return True
     return False
+
+
+def may_migrate(run: Run, name: str) -> bool:
+    """Tells whether the release has a command that migrates, or another image, which may migrate when it starts."""
+    has_command = bool({"migrate", "after_deploy"} & set(run.catalog[name]["hooks"]))
+    return bool(has_command and migrating_members(run, name)) or has_new_code(run, name)
 
 
 def sets_of(run: Run, apps: t.Iterable[str]) -> dict[str, str]:
@@ -119,8 +124,13 @@ def fault_of(answer: ProgramAnswer | None) -> str:
     return problem or "; ".join(point["problems"]) or ("" if point["data"] else "they have no backups")
 
 
+def has_failed(answer: ProgramAnswer) -> bool:
+    """Tells whether a point was to be made, and is not there."""
+    return bool(answer.printed.get("problem") or answer.point["problems"])
+
+
 def note(app: str, answer: ProgramAnswer | None) -> str:
-    """Returns the line about the point. No failure stops the rollout."""
+    """Returns the line about the point, for a rollout that goes on."""
     if (cause := fault_of(answer)) or answer is None:
         return f"Warning: {app} has no recovery point, so a rollback cannot bring back its data: {cause.rstrip('.')}."
     point = answer.point

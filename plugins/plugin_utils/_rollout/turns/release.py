@@ -172,8 +172,8 @@ class Taker:
         """Decides what a failure means, leaves nothing drained, and reverts the member if its release is bad."""
         switched = self.earlier.get(steps.Switch.name, {})
         is_live = steps.Retire.name in self.earlier and not isinstance(failed, steps.Retire)
-        # A recovery point fails only by its check of the lock.
-        lock_lost = isinstance(failed, (steps.Lock, steps.RecoveryPoint))
+        # A recovery point also checks the lock.
+        lock_lost = isinstance(failed, (steps.Lock, steps.RecoveryPoint)) and not result.get("lacks_point")
         failure = Failure(result, switched, bool(result.get("lost")), lock_lost, is_live=is_live)
         if peers := outcome.suspects(self.turn, self.host, failure):
             checked = yield from self.do(steps.CheckPeers(peers=peers))

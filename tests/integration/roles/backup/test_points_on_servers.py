@@ -60,8 +60,33 @@ def test_a_point_that_takes_too_long_is_given_up(tmp_path):
     with backed_up(Redis(tmp_path)) as host:
         with locked(host.set.with_suffix(".lock")):
             point = host.succeed(*words("make", point={"data": {"redis": ["3"]}}, seconds=1))
-        assert (point["data"], point["problems"]) == ({}, ["redis: rollout_recovery_point_seconds have passed"])
+        assert (point["data"], point["problems"]) == ({}, ["redis: it was not ready within 1 s"])
         host.back_up()
+
+
+def test_a_slow_point_reports_its_work_and_is_listed_once(tmp_path):
+    request = words("make", point={"name": "r1", "data": {"redis": ["3"]}}, seconds=120, required=True, interval=1)
+    with backed_up(Redis(tmp_path)) as host:
+        with locked(host.set.with_suffix(".lock")):
+            answers = [host.succeed(*request) for _request in range(2)]
+            assert "redis: " in answers[-1]["working"] and host.succeed(*words("list"))["points"] == []
+        while "working" in answers[-1] and len(answers) < 100:
+            answers.append(host.succeed(*request))
+        assert answers[-1]["data"] == {"redis": ["3"]} and host.succeed(*words("list"))["points"] == answers[-1:]
+        assert host.succeed(*words("check", point=answers[-1])) == {}
+
+
+@pytest.mark.parametrize("required", [True, False])
+def test_a_copy_that_no_repository_takes_is_no_point(tmp_path, required):
+    with backed_up(Redis(tmp_path)) as host:
+        host.back_up()
+        (config,) = [file for file in tmp_path.rglob("config") if (file.parent / "snapshots").is_dir()]
+        config.unlink()
+        config.write_text("damaged")
+        point = host.succeed(*words("make", point={"data": {"redis": ["3"]}}, seconds=120, required=required))
+        assert point["problems"][0].startswith("redis: ")
+        # A failed point is listed only if a migration follows it.
+        assert host.succeed(*words("list"))["points"] == ([] if required else [point])
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="the agent needs root for chroot")

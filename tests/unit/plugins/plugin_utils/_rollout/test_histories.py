@@ -15,7 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.seq
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.data_work import DataWork
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.recovery import Recovery
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.set_up import SetUp
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import restarts
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import points, restarts
 from ansible_collections.novacorrente.platform.programs.watch.fence import Fence
 
 SEEDS = range(320)
@@ -24,6 +24,9 @@ KNOWN = {
     "a host catches up, then a rollback with data and its undo": [
         *(OFF, MIGRATION, Step("write"), ON, Step("deploy"), Step("data"), Step("write"), Step("undo")),
     ],
+    "failing backups, the release, and its rollback": [Step("unsaved", "failing"), MIGRATION, Step("data")],
+    "a slow point, and its rollback": [Step("unsaved", "slow"), Step("write"), Step("data"), Step("undo")],
+    "a migration without a point, and its rollback": [Step("unsaved", "skipped"), Step("write"), Step("data")],
     "a stale teammate": [Step("rollback"), Step("teammate")],
     "a failed migration and a corrected one": [Step("release", "half"), MIGRATION, Step("data")],
     "two releases after one that was given up": [
@@ -179,6 +182,12 @@ def test_the_histories_find_a_fault_that_is_put_back(monkeypatch, put_back):
         put_back(monkeypatch)
         assert histories.failure_of(new_world, "three hosts with a graph", steps)
         assert seed in SEEDS and histories.try_seed(new_world, seed)
+
+
+def test_the_histories_find_a_migration_without_its_point(monkeypatch):
+    monkeypatch.setattr(points, "has_failed", lambda _answer: False)
+    with histories.laboratory() as new_world:
+        assert "no recovery point" in histories.failure_of(new_world, "one host", [Step("unsaved", "failing")])
 
 
 def test_random_histories_with_a_first_deployment_a_growth_or_a_recovery():

@@ -10,12 +10,11 @@ from simulated_hosts import CRASHES, ERRS, FAIL, LOSES_PAGES, UNMIGRATED, UNREAD
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Place
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import leave_alone
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import engine
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProgramAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import updating
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import aftermath
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.survey import Survey
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, results, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, recovery_point, steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import release, turns
 
 ROLLBACK = ""
@@ -156,10 +155,10 @@ def test_a_run_that_loses_the_lock_during_the_recovery_point_does_not_migrate(pl
     assert "lock" in run.problems()[0] and not updating.has_failed(run)
 
 
-def test_a_backup_host_that_is_down_does_not_stop_a_migration():
+def test_a_backup_host_that_is_down_stops_a_migration():
     world = simulation.World(simulation.catalog_of("three hosts"), [])
     run = simulation.Attempt(world, 0, "hang", number_of("three hosts", "platform-backup")).run("new")
-    assert "new" in world.migrated and "the backup host cannot be reached" in run.notes()[0]
+    assert "new" not in world.migrated and "the backup host cannot be reached" in run.problems()[0]
 
 
 @pytest.mark.parametrize(("platform", "has_point"), [("a backfill", True), ("stop first", False)])
@@ -195,10 +194,6 @@ def without(kind):
     return lambda *given: [step for step in planned(*given) if not isinstance(step, kind)]
 
 
-def asking_once(app, made):
-    return {"notes": [turns.points.note(app, ProgramAnswer((yield made[0])))]}
-
-
 def without_undrain(decide):
     return lambda *given: release.Decision(**{**vars(decide(*given)), "undrain": []})
 
@@ -219,7 +214,8 @@ def rolling_back_for_lost_hosts(decide):
         (turns.points, "may_migrate", lambda _run, _app: False, "one recovery point first"),
         (turns, "change_turns", without_lock(turns.change_turns), "migration began without a check of the lock"),
         (turns.points, "LOCK", steps.Lock(), "without a check of the lock"),
-        (results, "make_point", asking_once, "cost a migration its recovery point"),
+        (recovery_point, "RETRIES", 0, "cost a migration its recovery point"),
+        (turns.points, "has_failed", lambda _answer: False, "without its recovery point"),
         (turns, "to_roll_back", lambda _run, _tier: {}, "failed run has left"),
         (Run, "passed", lambda _run, _host: [], "not the last known good"),
         (engine.Engine, "repair", lambda *_given, **_options: (yield from ()), "left a drain"),
@@ -235,6 +231,7 @@ def rolling_back_for_lost_hosts(decide):
         "a migration without the lock",
         "a lock that nobody confirms",
         "no second try of the recovery point",
+        "a failed recovery point is ignored",
         "no rollback",
         "no record",
         "no repair",
