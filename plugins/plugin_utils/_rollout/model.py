@@ -152,6 +152,9 @@ class PlannedTier(t.TypedDict):
     compared: list[str]
     # How many members change at the same time after the first one.
     batch: t.NotRequired[int]
+    # The changing members of an application that lack the release which should run, and whether that is all they get.
+    behind: t.NotRequired[list[str]]
+    catches_up: t.NotRequired[bool]
     elections: int
     outage: str
     unavailable: bool
@@ -210,6 +213,7 @@ class Result(t.TypedDict, total=False):
     # Of silences by URL, of a recovery point, and of a host's maintenance.
     ids: dict[str, str]
     has_point: bool
+    lacks_point: bool
     rebooted: float
     waits: str
 
