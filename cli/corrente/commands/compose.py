@@ -26,8 +26,8 @@ def import_command() -> None:
 
 
 @import_command.command("compose")
-@click.argument("file", type=FILE)
-@click.option("--env-file", type=FILE, help="The values for ${NAME}. Default: .env beside FILE.")
+@click.argument("files", metavar="FILE...", nargs=-1, required=True, type=FILE)
+@click.option("--env-file", type=FILE, help="The values for ${NAME}. Default: .env beside the first FILE.")
 @click.option("--hosts", metavar="GROUP", default="app", show_default=True, help="Where the applications run.")
 @click.option("--profile", metavar="NAME", multiple=True, help="Also import the services of this profile.")
 @click.option("--skip", metavar="SERVICE", multiple=True, help="Leave this service out.")
@@ -41,7 +41,7 @@ def import_command() -> None:
 @pass_project
 def compose_command(
     project: Project,
-    file: pathlib.Path,
+    files: tuple[pathlib.Path, ...],
     env_file: pathlib.Path | None,
     hosts: str,
     profile: tuple[str, ...],
@@ -54,12 +54,13 @@ def compose_command(
 ) -> None:
     """Write the services of a Compose file into platform_apps, and list what could not be translated.
 
+    Several files are merged in their order, as by `docker compose -f a.yml -f b.yml`.
     PostgreSQL, MongoDB, Redis, Neo4j and MinIO become `uses`, and other databases stateful applications.
     Values that look secret are encrypted. An image is built if it has to take the place of a mount, or has a volume.
 
     \b
       corrente import compose docker-compose.yml --dry-run
-      corrente import compose compose.yaml --env-file .env.production --skip adminer
+      corrente import compose compose.yaml compose.prod.yaml --env-file .env.production --skip adminer
     """
-    stack = reader.read(file.absolute(), env_file, os.environ)
+    stack = reader.read(files[0].absolute(), env_file, os.environ, files[1:])
     importing.write(project, stack, Choices(skip, profile, keep, to_platform), hosts, replace, dry_run, not no_build)

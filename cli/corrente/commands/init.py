@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.yaml_f
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, extras, files, typed
 from corrente import installation, playbooks, processes
 from corrente.compose import importing, reader
+from corrente.compose.model import Choices
 from corrente.errors import Failure
 from corrente.project import common_options, find_root, option
 from corrente.user_text import read_yaml_text
@@ -27,6 +28,21 @@ LATER, COMPLETE = "later", "The project is complete."
 # Accepted answers that stand in for those not given yet, so that the playbook's checks can run after each question.
 SAMPLES = {"domain": "example.org", "image": "nginx", "backup_access_key": "a", "backup_secret_key": "a"}
 OFFERS = {"workflows": "Add workflows that deploy from GitHub Actions?", "awx": "Add playbooks for AWX?"}
+FILE = click.Path(exists=True, dir_okay=False, path_type=pathlib.Path)
+
+
+class Import(t.NamedTuple):
+    """The options for the import of Compose files."""
+
+    files: t.Sequence[pathlib.Path]
+    env_file: pathlib.Path | None
+    skip: t.Sequence[str]
+
+    def words(self) -> list[str]:
+        """Returns the words of the command that imports them, in any directory."""
+        options = [f"--env-file={self.env_file.absolute()}"] if self.env_file else []
+        options += [f"--skip={name}" for name in self.skip]
+        return ["import", "compose", *(str(file.absolute()) for file in self.files), *options]
 
 
 def read_file(path: pathlib.Path) -> Answers:
@@ -103,12 +119,12 @@ def offered_file(folder: pathlib.Path) -> pathlib.Path | None:
     return None
 
 
-def answer_from(file: pathlib.Path, given: Answers, folder: pathlib.Path) -> None:
-    """Adds the answers that the file gives."""
+def answer_from(compose: Import, given: Answers, folder: pathlib.Path) -> None:
+    """Adds the answers that the files give."""
     if "image" in given:
         raise Failure("Both --compose and an image are given.", "Accepted is one of them.")
-    stack = reader.read(file.absolute(), None, os.environ)
-    services = {*typed.words(given.get("services", "")), *importing.services_for(stack, folder)}
+    stack = reader.read(compose.files[0].absolute(), compose.env_file, os.environ, compose.files[1:])
+    services = {*typed.words(given.get("services", "")), *importing.services_for(stack, folder, Choices(compose.skip))}
     given.update(image=importing.PLACEHOLDER, port=8080, services=",".join(sorted(services)))
 
 
@@ -140,11 +156,14 @@ def when_ended(message: t.Callable[[], str]) -> t.Iterator[None]:
         raise
 
 
-def ask_all(given: Answers, compose: pathlib.Path | None, folder: pathlib.Path) -> tuple[pathlib.Path | None, bool]:
-    """Completes ``given``. Returns the Compose file to import, and whether an answer was typed."""
-    compose = compose or (None if "image" in given else offered_file(folder))
-    if compose:
+def ask_all(given: Answers, compose: Import, folder: pathlib.Path) -> tuple[Import, bool]:
+    """Completes ``given``. Returns what to import, and whether an answer was typed."""
+    if not compose.files and "image" not in given and (offered := offered_file(folder)):
+        compose = compose._replace(files=[offered])
+    if compose.files:
         answer_from(compose, given, folder)
+    elif compose.skip or compose.env_file:
+        raise Failure("--skip and --env-file are for an import, and no file is imported.", "Add --compose FILE.")
     count = len(given)
     if os.isatty(0):
         ask_missing(given, folder)
@@ -194,12 +213,23 @@ def run_import(words: list[str], root: pathlib.Path) -> int:
 )
 @click.option(
     "--compose",
-    type=click.Path(exists=True, dir_okay=False, path_type=pathlib.Path),
-    help="A Compose file to import, in place of --image, --port and --services.",
+    "compose_files",
+    type=FILE,
+    multiple=True,
+    help="A Compose file to import, in place of --image, --port and --services. Repeat it to merge several.",
 )
+@click.option("--env-file", type=FILE, help="The values for ${NAME} in the Compose files. Default: .env.")
+@click.option("--skip", metavar="SERVICE", multiple=True, help="Leave this service of the Compose files out.")
 @click.option("--minimal", is_flag=True, help="Write no workflows and no playbooks for AWX, and do not offer them.")
 @common_options
-def init_command(file: pathlib.Path | None, compose: pathlib.Path | None, minimal: bool, **options: str | None) -> None:
+def init_command(
+    file: pathlib.Path | None,
+    compose_files: tuple[pathlib.Path, ...],
+    env_file: pathlib.Path | None,
+    skip: tuple[str, ...],
+    minimal: bool,
+    **options: str | None,
+) -> None:
     """Write a project into this directory, or add an inventory to it. It replaces no file.
 
     In a terminal it asks for what is missing, and whether to add workflows and playbooks for AWX. If it has nothing
@@ -215,26 +245,26 @@ def init_command(file: pathlib.Path | None, compose: pathlib.Path | None, minima
     if minimal:
         given["minimal"] = True
     with when_ended(lambda: "Nothing was written."):
-        compose, is_dialogue = ask_all(given, compose, folder)
+        compose, is_dialogue = ask_all(given, Import(compose_files, env_file, skip), folder)
     root, environment = folder / str(given.get("directory", ".")), str(given.get("environment", "prod"))
     # The playbook writes this file last.
     hosts_file = root / "inventories" / environment / "hosts.yml"
     password = pathlib.Path(files.password_file(str(given.get("name", "platform"))))
     had_project, had_password = hosts_file.exists(), password.exists()
-    words = ["-e", environment, "import", "compose", str(compose.absolute())] if compose else []
+    words = ["-e", environment, *compose.words()]
     not_imported = f"This run has not imported the services. Run `corrente {shlex.join(words)}`."
 
     def what_is_left() -> str:
         if not hosts_file.exists():
             return "The project is not complete. Run `corrente init` again."
         images = f"If its images are not locked, run `corrente -e {environment} playbook images`."
-        return f"The project's files are written. {images} {not_imported if compose else ''}".rstrip()
+        return f"The project's files are written. {images} {not_imported if compose.files else ''}".rstrip()
 
     with when_ended(what_is_left):
-        status = write_project(given, folder, bool(compose))
+        status = write_project(given, folder, bool(compose.files))
         # The playbook also fails if it has written the project, and cannot lock the images.
         is_written = not status or (hosts_file.exists() and not had_project)
-        import_status = run_import(words, root) if compose and is_written else 0
+        import_status = run_import(words, root) if compose.files and is_written else 0
     # The question comes last, so that no work depends on its answer.
     if is_dialogue and password.exists() and not had_password:
         left = not_imported if import_status else "The project is not complete." if status else COMPLETE

@@ -13,7 +13,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.image_files import is_below
 from corrente import variables
 from corrente.compose import apoc, environment
-from corrente.compose.model import Service, Stack, listed, mapping
+from corrente.compose.model import Service, Stack, listed, mapping, target_of
 
 CARRIED, REPLACED, DROPPED = "Carried over", "Replaced", "Dropped"
 PLATFORM = "the platform's own"
@@ -32,7 +32,7 @@ BECOMES = {
     "labels": ("routes", "port"),
 }
 # Their items or effects are listed one by one.
-LISTS, CONTAINERS = ("volumes", "tmpfs", "ports", "expose"), ("environment", "env_file", "extends", "profiles")
+LISTS, CONTAINERS = ("volumes", "tmpfs", "ports", "expose"), ("environment", "env_file", "profiles")
 
 
 class Item(t.NamedTuple):
@@ -52,14 +52,6 @@ def leaves(value: t.Any, place: str = "") -> t.Iterator[str]:
             yield from leaves(item, f"{place}.{key}" if place else str(key))
     elif place:
         yield place
-
-
-def target_of(key: str, given: t.Any) -> str:
-    """The container's path or port in an item of one of the LISTS."""
-    if isinstance(given, dict):
-        return f"{given.get('target')}{'/udp' if given.get('protocol') == 'udp' else ''}"
-    parts = re.split(r"(?<!^[A-Z]):", str(given))
-    return parts[-1] if key in ("ports", "expose") else parts[key == "volumes" and len(parts) > 1]
 
 
 def fate_of_mount(path: str, service: Service) -> tuple[str, str]:

@@ -12,7 +12,6 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
 from corrente.compose import links
-from corrente.compose.inheritance import MERGE_FIRST
 from corrente.compose.model import Service, Stack, Target, is_true, listed, mapping
 from corrente.errors import Failure
 from corrente.user_text import read_text
@@ -28,7 +27,7 @@ def declaration(section: str, name: str, service: Service, stack: Stack) -> dict
     """Of a secret or a config."""
     if name not in stack.sections[section]:
         cause = f"uses the {section.removesuffix('s')} {name}, which the file's top-level `{section}` lacks"
-        advice = f"Declare it there. An override file may have it. {MERGE_FIRST}"
+        advice = "Declare it there. If another Compose file has it, name both files."
         raise service.refusal(section, cause, advice, name)
     return stack.sections[section][name] or {}
 

@@ -42,9 +42,9 @@ def exposed(reference: str) -> t.Sequence[int]:
         return ()
 
 
-def services_for(stack: Stack, root: pathlib.Path) -> list[str]:
+def services_for(stack: Stack, root: pathlib.Path, choices: Choices) -> list[str]:
     """The data services that a new project needs. Raises Failure if the file cannot be imported."""
-    found = translation.translate(stack, Target(root, "app", (), stores.KINDS), Choices())
+    found = translation.translate(stack, Target(root, "app", (), stores.KINDS), choices)
     return sorted({stores.KINDS[each.kind].group for each in found.services if each.kind})
 
 
@@ -70,7 +70,8 @@ def write_report(project: Project, given: Stack, stack: Stack) -> pathlib.Path:
     """Ansible does not read a file with this end as an inventory."""
     source = os.path.relpath(given.file, project.root)
     file = project.directory / f"import-{'-'.join(re.findall(r'[A-Za-z0-9]+', os.path.splitext(source)[0]))[-80:]}.md"
-    text = report.for_file(stack, accounting.account(given, stack), source)
+    sources = " and ".join(os.path.relpath(each, project.root) for each in (given.file, *given.later))
+    text = report.for_file(stack, accounting.account(given, stack), sources)
     write_file(str(file), TreeFile(file.name, text.encode(), "0644"), None)
     return file
 

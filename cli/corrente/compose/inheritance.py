@@ -1,38 +1,62 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Resolves `extends` between the services of one Compose file. Pure."""
+"""Merges Compose files, and the services that extend each other, by Compose's rules. Pure."""
 
 from __future__ import annotations
 
 import copy
 import dataclasses
+import posixpath
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
-from corrente.compose.model import listed, mapping, reading
+from corrente.compose.model import listed, mapping, reading, target_of
 from corrente.errors import Failure
 
 MERGE_FIRST = "Merge the files with `docker compose config --no-interpolate > merged.yml`, and import that."
 Keys = dict[str, t.Any]
+# The keys that lead to each value with the tag !reset or !override, and that tag.
+Tags = t.Mapping[tuple[str, ...], str]
+# Each may be a list of names, too.
+MAPPINGS = ("environment", "labels", "args", "depends_on", "networks")
 
 
-def hashable(value: t.Any) -> t.Hashable:
-    if isinstance(value, dict):
-        return frozenset((key, hashable(item)) for key, item in value.items())
-    return tuple(map(hashable, value)) if isinstance(value, list) else t.cast(t.Hashable, value)
+def identity_of(key: str, item: t.Any) -> str:
+    """Returns what an item of a list has in common with the one that it replaces."""
+    if key == "volumes":
+        return posixpath.normpath(target_of(key, item))
+    if key in ("secrets", "configs") and isinstance(item, dict):
+        return str(item.get("target") or item["source"])
+    return str(item)
 
 
 def overlaid(base: t.Any, own: t.Any, key: str = "") -> t.Any:
-    """The result shares parts with both."""
-    if key in ("environment", "labels", "args", "depends_on"):
+    """Merges two values of a key. The result shares parts with both."""
+    if base is None or own is None:
+        return base if own is None else own
+    if key in MAPPINGS:
         return mapping(base) | mapping(own)
     if key == "build":
         base, own = ({"context": each} if isinstance(each, str) else each for each in (base, own))
     if isinstance(base, dict) and isinstance(own, dict):
         return base | {name: overlaid(base.get(name), value, name) for name, value in own.items()}
-    if key == "env_file" or (isinstance(own, list) and key not in ("command", "entrypoint", "test")):
-        repeated = set(map(hashable, listed(own)))
-        return [item for item in listed(base) if hashable(item) not in repeated] + listed(own)
+    if key in ("env_file", "tmpfs") or (isinstance(own, list) and key not in ("command", "entrypoint", "test")):
+        return list({identity_of(key, item): item for item in [*listed(base), *listed(own)]}.values())
     return own
+
+
+def merged(base: Keys, own: Keys, tags: Tags, place: tuple[str, ...] = ()) -> Keys:
+    """Merges the keys at a ``place`` of a file into those before them, and applies the ``tags`` below it."""
+    found: Keys = copy.deepcopy(overlaid(base, own))
+    for path in (path for path in tags if path[: len(place)] == place and path != place):
+        *parents, last = path[len(place) :]
+        result, given = found, own
+        for key in parents:
+            result, given = result[key], given[key]
+        if tags[path] == "!reset":
+            result.pop(last, None)
+        else:
+            result[last] = copy.deepcopy(given[last])
+    return found
 
 
 @dataclasses.dataclass
@@ -80,7 +104,7 @@ def ancestry(name: str, services: t.Mapping[str, Keys]) -> list[str]:
     return names
 
 
-def extended(services: t.Mapping[str, Keys], total: Total) -> dict[str, Keys]:
+def extended(services: t.Mapping[str, Keys], tags: Tags, total: Total) -> dict[str, Keys]:
     """Each service with the keys that it inherits. No two share a part."""
     found: dict[str, Keys] = {}
     for name in services:
@@ -89,7 +113,7 @@ def extended(services: t.Mapping[str, Keys], total: Total) -> dict[str, Keys]:
             for ancestor in reversed(ancestry(name, services)):
                 if ancestor not in found:
                     own = {key: value for key, value in services[ancestor].items() if key != "extends"}
-                    found[ancestor] = own if inherited is None else overlaid(inherited, own)
+                    found[ancestor] = own if inherited is None else merged(inherited, own, tags, ("services", ancestor))
                     total.add(found[ancestor], ancestor)
                 inherited = found[ancestor]
     return {name: copy.deepcopy(found[name]) for name in services}

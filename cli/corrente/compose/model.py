@@ -92,6 +92,8 @@ class Service:
     entry: dict[str, t.Any] = dataclasses.field(default_factory=dict)
     notes: list[str] = dataclasses.field(default_factory=list)
     noted: set[str] = dataclasses.field(default_factory=set)
+    # The ports that it publishes in an override file which is not imported.
+    local_ports: list[int] = dataclasses.field(default_factory=list)
     # The keys that the file gives it, and its variables without a value.
     keys: tuple[str, ...] = ()
     unset: list[str] = dataclasses.field(default_factory=list)
@@ -174,6 +176,8 @@ class Stack:
     # What each build's Dockerfile tells of its image, and whether each mounted directory has code.
     images: dict[str, Stage] = dataclasses.field(default_factory=dict)
     code: dict[pathlib.Path, bool] = dataclasses.field(default_factory=dict)
+    # The files that were merged into the first.
+    later: tuple[pathlib.Path, ...] = ()
     # The keys at the top of the file, the variables of its .env, and those that ${NAME} has used.
     keys: tuple[str, ...] = ()
     defined: tuple[str, ...] = ()
@@ -248,6 +252,14 @@ def mapping(value: t.Any) -> dict[str, t.Any]:
         return value
     pairs = [item.partition("=") for item in listed(value)]
     return {name: text if equals else None for name, equals, text in pairs}
+
+
+def target_of(key: str, given: t.Any) -> str:
+    """Returns the container's path or port in an item of volumes, tmpfs, ports or expose."""
+    if isinstance(given, dict):
+        return f"{given.get('target')}{'/udp' if given.get('protocol') == 'udp' else ''}"
+    parts = re.split(r"(?<!^[A-Z]):", str(given))
+    return parts[-1] if key in ("ports", "expose") else parts[key == "volumes" and len(parts) > 1]
 
 
 def is_true(value: str | None) -> bool:

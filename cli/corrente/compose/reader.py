@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a Compose file with its variables, env files and `extends`."""
+"""Reads Compose files with their variables, env files and `extends`."""
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import pathlib
 import re
@@ -13,9 +14,9 @@ import yaml
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import yaml_faults
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 from corrente import variables, yaml_tree
-from corrente.compose.inheritance import MERGE_FIRST, Total, extended
+from corrente.compose.inheritance import MERGE_FIRST, Keys, Tags, Total, extended, merged
 from corrente.compose.interpolation import Interpolation
-from corrente.compose.model import Service, Stack, is_true, listed, mapping, reading
+from corrente.compose.model import Remark, Service, Stack, is_true, listed, mapping, reading
 from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
 from corrente.user_text import read_text, read_yaml_text
@@ -24,6 +25,7 @@ SECTIONS = ("volumes", "secrets", "configs")
 MAX_SERVICES = 500
 # The variables of an env file, by its path and whether it has the format raw.
 EnvFiles = t.Callable[[pathlib.Path, bool], dict[str, str]]
+Lines = dict[str, dict[str, int]]
 # The file that has the value of a variable in `environment`.
 Origin = t.Callable[[str], pathlib.Path | None]
 
@@ -49,9 +51,9 @@ def lines_of(node: yaml_tree.Node, place: str) -> dict[str, int]:
     return found
 
 
-def service_lines(root: yaml_tree.Node) -> dict[str, dict[str, int]]:
+def service_lines(root: yaml_tree.Node) -> Lines:
     """The `lines` of each service."""
-    found: dict[str, dict[str, int]] = {}
+    found: Lines = {}
     services = root.pairs()["services"][1].pairs() if "services" in root.pairs() else {}
     for name, (first, keys) in services.items():
         lines = found[name] = {"": first.line}
@@ -60,6 +62,16 @@ def service_lines(root: yaml_tree.Node) -> dict[str, dict[str, int]]:
             for node in value.walk():
                 if isinstance(node.event, yaml.ScalarEvent):
                     lines.setdefault(f"{key} {node.event.value}", node.line)
+    return found
+
+
+def tags_of(node: yaml_tree.Node, place: tuple[str, ...] = ()) -> Tags:
+    node = node.target or node
+    if node.event.tag in ("!reset", "!override"):
+        return {place: node.event.tag}
+    found: dict[tuple[str, ...], str] = {}
+    for name, (_key, value) in node.pairs().items():
+        found.update(tags_of(value, place if name == yaml_tree.MERGE else (*place, name)))
     return found
 
 
@@ -81,15 +93,10 @@ def document_of(path: pathlib.Path) -> tuple[dict[str, t.Any], yaml_tree.Node]:
             first = next(key for key in node.children[::2] if key not in last)
             advice = f"Remove the one in line {first.line}, or the later one."
             raise Failure(f"The dictionary that begins in {place} has a key twice.", advice)
-        if getattr(node.event, "tag", "") in ("!reset", "!override"):
-            raise Failure(f"There is {node.event.tag} in {place}.", MERGE_FIRST)
     if isinstance(document, dict) and document.get("include"):
         raise Failure(f"{path} includes other files.", MERGE_FIRST)
-    if not (root and isinstance(document, dict) and isinstance(document.get("services") or None, dict)):
+    if not (root and isinstance(document, dict) and isinstance(document.setdefault("services", {}), dict)):
         raise Failure(f"{path} has no services.", "Accepted is a Compose file with the key `services`.")
-    if len(document["services"]) > MAX_SERVICES:
-        cause = f"{path} has {len(document['services'])} services."
-        raise Failure(cause, f"Accepted are at most {MAX_SERVICES}. Import the services in several files.")
     return document, root
 
 
@@ -184,25 +191,63 @@ def secret_values_of(services: list[Service], used: set[tuple[str, str]]) -> Sec
     return found
 
 
-def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str, str]) -> Stack:
-    """As in Compose, the ``shell``'s variables count before those of the .env file."""
-    document, root = document_of(path)
-    interpolation, lines = Interpolation(dict(shell), lines=lines_of(root, "")), service_lines(root)
-    file = env_file or path.parent / ".env"
-    defined = interpolation.env_file(read_text(file, comments=True), file.name) if env_file or file.is_file() else {}
-    interpolation.values, top = defined | dict(shell), tuple(document)
-    sections = {key: interpolation.tree(document.pop(key, None) or {}, key) for key in (*SECTIONS, "services")}
-    stack, total = Stack(path, [], sections, interpolation.values, SecretValues(), []), Total()
-    stack.keys, stack.defined = top, tuple(defined)
-    for name, keys in sections["services"].items():
+def services_in(file: pathlib.Path, given: Keys, tags: Tags, lines: Lines, total: Total) -> dict[str, Keys]:
+    """Returns the services of one file, with what they inherit."""
+    if len(given) > MAX_SERVICES:
+        cause = f"{file} has {len(given)} services."
+        raise Failure(cause, f"Accepted are at most {MAX_SERVICES}. Import the services in several files.")
+    for name, keys in given.items():
         if not isinstance(keys, dict):
             service = Service(name, {}, lines=lines.get(name, {}))
             raise service.refusal("", "has no keys", "Indent its keys, such as image, deeper than its name.")
-    for name, keys in extended(sections["services"], total).items():
-        with reading(name, "keys", lines.get(name)):
+    return extended(given, tags, total)
+
+
+def merge_files(files: t.Sequence[pathlib.Path], interpolation: Interpolation, total: Total) -> tuple[Keys, Lines]:
+    """Merges the files in their order. A service that several of them have gets no lines."""
+    whole: Keys = {}
+    lines: Lines = {}
+    for file in files:
+        document, root = document_of(file)
+        interpolation.lines, tags, own_lines = lines_of(root, ""), tags_of(root), service_lines(root)
+        for key in document.keys() & {*SECTIONS, "services"}:
+            document[key] = interpolation.tree(document[key] or {}, key)
+        given = {name: keys for name, keys in document["services"].items() if tags.get(("services", name)) != "!reset"}
+        document["services"] = services_in(file, given, tags, own_lines, total)
+        lines.update({name: {} if name in lines else own_lines.get(name, {}) for name in given})
+        with reading(", ".join(given), "keys"):
+            whole = merged(whole, document, tags)
+    if not whole.get("services"):
+        raise Failure(f"{files[0]} has no services.", "Accepted is a Compose file with the key `services`.")
+    return whole, lines
+
+
+def read_local_ports(override: pathlib.Path, stack: Stack) -> None:
+    """An override file is usually for development. Its ports tell which service localhost:5173 means."""
+    stack.notes.append(Remark(f"{override.name} is not imported. If production needs it, name both files."))
+    with contextlib.suppress(Failure, AttributeError):
+        for name, keys in document_of(override)[0]["services"].items():
+            if service := stack.named(name):
+                service.local_ports = list(map(int, re.findall(r"(\d+)\}?:\d+'", str(keys.get("ports")))))
+
+
+def read(
+    path: pathlib.Path,
+    env_file: pathlib.Path | None,
+    shell: t.Mapping[str, str],
+    later: t.Sequence[pathlib.Path] = (),
+) -> Stack:
+    """Reads a file and the ``later`` ones. As in Compose, the ``shell``'s variables count before those of .env."""
+    interpolation, total, file = Interpolation(dict(shell)), Total(), env_file or path.parent / ".env"
+    defined = interpolation.env_file(read_text(file, comments=True), file.name) if env_file or file.is_file() else {}
+    interpolation.values = defined | dict(shell)
+    document, lines = merge_files([path, *later], interpolation, total)
+    stack = Stack(path, [], {key: document.get(key, {}) for key in SECTIONS}, interpolation.values, SecretValues(), [])
+    stack.keys, stack.defined, stack.later = tuple(document), tuple(defined), tuple(later)
+    for name, keys in document["services"].items():
+        with reading(name, "keys", lines[name]):
             stack.add(service_of(name, keys))
-            stack.services[-1].lines = lines.get(name, {})
-            stack.services[-1].keys += ("extends",) if "extends" in sections["services"][name] else ()
+        stack.services[-1].lines = lines[name]
     origin_of = origins(path, file, defined, shell)
     env_files = functools.cache(functools.partial(variables_in, interpolation))
     for service in stack.services:
@@ -218,11 +263,13 @@ def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str
         stack.notes.append(f"{place} ends before its #. Compose takes that comment for the value: quote it to keep it.")
     if inherited := sorted({name for name, _value in interpolation.used if name in shell}):
         stack.notes.append(f"Taken from your shell: {', '.join(inherited)}.")
-    if others := [key for key in document if key not in ("version", "name", "networks") and not key.startswith("x-")]:
+    known = (*SECTIONS, "services", "version", "name", "networks")
+    if others := [key for key in document if key not in known and not key.startswith("x-")]:
         stack.notes.append(f"Not translated: {', '.join(others)}.")
     if isinstance(networks := document.get("networks"), dict):
         for name in (name for name, keys in networks.items() if isinstance(keys, dict) and keys.get("external")):
             stack.notes.append(f"The network {name} is external. Its other containers can no longer be reached.")
     for override in path.parent.glob(f"{path.stem}.override.y*ml"):
-        stack.notes.append(f"{override.name} is not read. If production needs it: {MERGE_FIRST}")
+        if override.resolve() not in map(pathlib.Path.resolve, later):
+            read_local_ports(override, stack)
     return stack
