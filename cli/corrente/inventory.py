@@ -25,6 +25,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
     source_files,
     syntax_error,
 )
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
@@ -141,6 +142,8 @@ class Inventory:
             there = ", ".join(self.applications()) or "none"
             raise Failure(f"There is no application {name!r}.", f"platform_apps has: {there}.")
         entry, found = self.view().application(name, keys), {}
+        if isinstance(entry.get("extends"), Problem) and keys:
+            raise Failure(str(spec.parse(name, entry)[1][0]), "Correct the entry.")
         for key in keys:
             if isinstance(entry.get(key), spec.Unresolved):
                 advice = f"Run {self.project.command('playbook validate')}."

@@ -13,7 +13,7 @@ import pytest
 import runbook_text
 import yaml
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import extension, services, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import catalog, descriptor
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sources as catalog_sources
 
@@ -35,6 +35,7 @@ def test_the_applications_are_valid(page):
     entries = [entry for example in shown for entry in example.get("platform_apps", {}).items()]
     assert entries
     for name, given in entries:
+        given = extension.extended(name, given, dict(entries)[given["extends"]]) if "extends" in given else given
         app, problems = spec.parse(name, given)
         assert [*problems, *services.problems(app, providers)] == []
 

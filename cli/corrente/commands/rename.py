@@ -34,6 +34,8 @@ def rename_command(project: Project, app: str, name: str) -> None:
     presets.refuse_edit(inventory, app, ["data_name"])
     entries, changed = Entries(inventory), [name]
     for other in inventory.applications():
+        if entries.written(other, "extends") == app:
+            entries.set(other, ["extends"], name)
         for volume in entries.names(other, "volumes"):
             if entries.written(other, "volumes", volume, "from") == app:
                 entries.set(other, ["volumes", volume, "from"], name)

@@ -37,9 +37,32 @@ def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: date
         if fix := connection.tls_fix:
             problem = "has no TLS, or does not check the server's certificate"
             yield AppProblem(name, f"uses.{service}.url", None, problem, "verified TLS", "APP_EXTERNAL_TLS", fix=fix)
+    own_zone = app["env"].get("TZ", "").removeprefix(":")
+    is_open = app["schedule"] and not app["time_zone"] and "time_zone" not in app["unread"]
+    if is_open and runs_at_other_times(cron.parse(app["schedule"]), own_zone, time_zone, today):
+        problem = f"follows platform_time_zone ({time_zone}), and not the job's TZ ({own_zone})"
+        fix = f"Add time_zone: {own_zone} to the entry. To keep the present times, add time_zone: {time_zone}."
+        yield AppProblem(name, "schedule", app["schedule"], problem, "a job with time_zone", "APP_SCHEDULE", fix=fix)
+    time_zone = app["time_zone"] or time_zone
     if app["schedule"] and (skipped := skipped_run(cron.parse(app["schedule"]), time_zone, today)):
         problem = f"is due on {skipped:%Y-%m-%d at %H:%M}, a time that {time_zone} leaves out, so that run does not take place"
         yield AppProblem(name, "schedule", app["schedule"], problem, "a time that exists on every day", "APP_SCHEDULE", fix="Choose another hour.")
+
+
+def runs_at_other_times(due: cron.Schedule, one: str, other: str, today: datetime.date) -> bool:
+    """Tells whether a schedule means other moments in one time zone than in the other, in the coming year."""
+    try:
+        zones = [zoneinfo.ZoneInfo(name) for name in (one, other)]
+    except (zoneinfo.ZoneInfoNotFoundError, ValueError, OSError):
+        return False
+    is_hourly = (len(due.hours), len(due.days), len(due.weekdays), len(due.months)) == (24, 31, 7, 12)
+    for ahead in range(0, 366, 7):
+        noon = datetime.datetime.combine(today + datetime.timedelta(days=ahead), datetime.time(12))
+        first, second = (noon.replace(tzinfo=zone).timestamp() for zone in zones)
+        shift = int(first - second) // 60
+        if shift and not (is_hourly and {(minute + shift) % 60 for minute in due.minutes} == set(due.minutes)):
+            return True
+    return False
 
 
 def skipped_run(due: cron.Schedule, time_zone: str, today: datetime.date) -> datetime.datetime | None:

@@ -314,6 +314,8 @@ def member_services(member: Member) -> dict[str, Service]:
     service = after_services(member, app_service(member, command_of(member, app["command"])), "member")
     if app["health_command"]:
         service["healthcheck"]["test"] = ["CMD", *LAUNCHER, *literal(app["health_command"])]
+    if seconds := app["health_command_seconds"]:
+        service["healthcheck"]["timeout"] = f"{seconds * member.check_factor}s"
     if app["singleton"] and app["kind"] == "worker":
         service = only_if_active(service, bool(app["health_command"]))
     own = [name for name in app["names"] if name not in member.aliases and not links.OWN_NAME.fullmatch(name)]

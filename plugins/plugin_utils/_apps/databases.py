@@ -90,8 +90,7 @@ def server_of(applications: Applications, app: str, wanted: str, clients: t.Sequ
 def managed_by(applications: Applications, app: str) -> list[str]:
     """The services outside the platform that an application uses."""
     inventory = applications.inventory
-    entry = inventory.applications()[app]
-    given = {} if app in inventory.presets else inventory.outer(inventory.outer(entry).get("uses"))
+    given = {} if app in inventory.presets else inventory.outer(inventory.written(app).get("uses"))
     return [name for name in given if external.is_external(name, given[name])] if isinstance(given, t.Mapping) else []
 
 

@@ -42,6 +42,13 @@ def left_out(uses: t.Any) -> t.Any:
     return {name: options for name, options in uses.items() if not is_external(name, options)}
 
 
+def without_secrets(uses: t.Any) -> t.Any:
+    """Returns `uses` with an empty URL as the only option of each of these entries."""
+    if not isinstance(uses, t.Mapping):
+        return uses
+    return {name: {"url": ""} if is_external(name, options) else options for name, options in uses.items()}
+
+
 def own_uses(uses: t.Any) -> dict[str, dict[str, t.Any]]:
     """Reads the other entries. A URL in the wrong place is not shown."""
     try:

@@ -122,7 +122,7 @@ class Applications:
         return {key: wanted[key] for key in records.Record.__annotations__}
 
     def marks(self, name: str) -> set[str]:
-        uses = self.inventory.outer(self.inventory.applications()[name]).get("uses")
+        uses = self.inventory.written(name).get("uses")
         return relatives.marks_of(self.outline(name), self.wanted(name, None)["data"], uses)
 
     # pylint: disable-next=dangerous-default-value
@@ -166,7 +166,8 @@ class Applications:
             settings.update(cluster=clusters_of(self.inventory)[0][app["kubernetes"]["cluster"]], services=["app"])
         elif app["schedule"]:
             due = cron.parse(app["schedule"])
-            settings.update(due=due._asdict(), on_calendar=cron.on_calendar(due, self.inventory.value("platform_time_zone", "Etc/UTC")))
+            zone = app["time_zone"] or self.inventory.value("platform_time_zone", "Etc/UTC")
+            settings.update(due=due._asdict(), time_zone=zone, on_calendar=cron.on_calendar(due, zone))
         return settings
 
     def is_private(self, name: str) -> bool:

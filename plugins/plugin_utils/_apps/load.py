@@ -14,7 +14,12 @@ from ansible.errors import AnsibleError, AnsibleParserError
 from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import build as builds
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external, presets, preview_proxy
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
+    extension,
+    external,
+    presets,
+    preview_proxy,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.calls import with_named
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import SHAPING, AppProblem, Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
@@ -153,22 +158,67 @@ class Inventory:
         entry = self.outer(applications[name])
         if not isinstance(entry, t.Mapping):
             return entry
-        if "uses" in entry and "secrets" not in keys:
-            entry = {**entry, "uses": external.left_out(entry["uses"])}
-        if "build" in entry and "secrets" not in keys and builds.WITH_SECRETS not in keys:
-            entry = {**entry, "build": builds.without_secrets(entry["build"])}
-        found = dict(entry)
-        for key, value in entry.items():
-            if key in keys and value is not None:
-                found[key] = as_written(loader_of(self.templar), self.resolved(value), key, nulls=key == "env")
-        if "image" in keys and entry.get("build") is not None and entry.get("image") is None:
+        try:
+            found = self.extended(name, applications, keys)
+        except Problem as refused:
+            return {**entry, "extends": refused}
+        if "uses" in found and "secrets" not in keys:
+            found["uses"] = external.left_out(found["uses"])
+        if "image" in keys and found.get("build") is not None and found.get("image") is None:
             locked = self.value("platform_images", {})
             if isinstance(locked, t.Mapping) and builds.image_name(name) in locked:
                 found["image"] = builds.Built(locked[builds.image_name(name)])
         elif "image" in keys and isinstance(found.get("image"), str):
             found["image"] = self.updated(found["image"], name)
         if "uses" in keys:
-            found["uses"] = with_named(found.get("uses"), entry.get("env"), applications)
+            # As it is written, so that the catalog, which resolves no variables, finds the same names.
+            env = self.extended(name, applications, ()).get("env")
+            found["uses"] = with_named(found.get("uses"), env, applications)
+        return found
+
+    def written(self, name: str) -> dict[str, t.Any]:
+        """A valid entry with its templates, and with what it takes from others."""
+        applications = self.applications()
+        found = dict(self.outer(applications[name]))
+        for base in self.bases_of(name) if found.get("extends") else ():
+            theirs = self.outer(applications[base])
+            found = extension.extended(name, found, {**theirs, "uses": extension.by_service(theirs.get("uses"))})
+        return found
+
+    def bases_of(self, name: str) -> list[str]:
+        """The entries that an application extends, the nearest first. Raises Problem."""
+        entries = {each: self.outer(entry) for each, entry in self.own_applications().items()}
+        extends = {each: entry.get("extends") for each, entry in entries.items() if isinstance(entry, t.Mapping)}
+        return extension.bases_of(name, {each: self.outer(base) for each, base in extends.items()})
+
+    def extended(self, name: str, applications: t.Mapping[str, t.Any], keys: t.Container[str]) -> dict[str, t.Any]:
+        """An entry with what it takes from those that it extends. Raises Problem."""
+        entry = self.outer(applications[name])
+        found = self.with_resolved(entry, keys)
+        if entry.get("extends") is None:
+            return found
+        base = self.bases_of(name)[0]
+        wanted = {"data_name", *(key for key in (*extension.TAKEN, builds.WITH_SECRETS) if key in keys)}
+        theirs = self.extended(base, applications, wanted)
+        tiers = {each.descriptor["offers"]["name"]: each for each in sources_of(self) if each.descriptor.get("offers")}
+        offers = {service: tier.descriptor["offers"] for service, tier in tiers.items()}
+
+        def is_separate(service: str) -> bool:
+            variable = offers[service].get("variables", {}).get("separate", "")
+            return any(self.flag(host, variable) for host in self.groups.get(presets.group_of(tiers[service]), ())[:1])
+
+        uses = extension.with_data_named(theirs.get("uses"), str(theirs.get("data_name") or base), offers, is_separate)
+        return extension.extended(name, found, {**theirs, "uses": uses})
+
+    def with_resolved(self, entry: t.Mapping[str, t.Any], keys: t.Container[str]) -> dict[str, t.Any]:
+        if "uses" in entry and "secrets" not in keys:
+            entry = {**entry, "uses": external.without_secrets(entry["uses"])}
+        if "build" in entry and "secrets" not in keys and builds.WITH_SECRETS not in keys:
+            entry = {**entry, "build": builds.without_secrets(entry["build"])}
+        found = dict(entry)
+        for key, value in entry.items():
+            if key in keys and value is not None:
+                found[key] = as_written(loader_of(self.templar), self.resolved(value), key, nulls=key == "env")
         return found
 
     def updated(self, image: str, name: str = "") -> str:

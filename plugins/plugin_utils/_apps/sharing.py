@@ -122,6 +122,9 @@ def database_problem(own: Database, earlier: t.Sequence[Database], key: str) -> 
             fix = f"Give the application that has no keys yet another name, or a free number from 1 to {numbered.FIRST_DERIVED - 1}."
             return AppProblem(name, key, own.name, problem, "a database of its own, or the same name in both", "APP_USES", fix=fix)
     unasked = [other.app["name"] for other in earlier if other.name == own.name == numbered.SHARED and not (own.stated and other.stated)]
+    # An entry that extends another has asked for its database.
+    extending = [other.app["name"] for other in earlier if other.app["extends"] == name]
+    unasked = [each for each in unasked if each not in extending and not own.app["extends"]]
     if unasked:
         problem = f"is the shared database, so {name} and {', '.join(unasked)} see each other's keys and can take each other's jobs"
         fix = f"If that is meant, set {key} to {numbered.SHARED} in each. Otherwise set it to a name of its own, which starts empty."

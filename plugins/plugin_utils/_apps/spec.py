@@ -23,6 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
     words,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.local_files import is_time_zone
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 
 # An application whose keys are not checked, for code that reads them by variable or gets only some of them.
@@ -45,6 +46,7 @@ class Application(t.TypedDict):
 
     image: str  # None if it is not read, or not built yet
     build: dict[str, t.Any] | None
+    extends: str
     update: str
     hosts: str
     kubernetes: dict[str, t.Any] | None
@@ -65,6 +67,7 @@ class Application(t.TypedDict):
     test_release: dict[str, t.Any]
     copies: dict[str, t.Any]
     schedule: str
+    time_zone: str
     once: bool
     singleton: bool
     stateful: dict[str, int]
@@ -75,6 +78,7 @@ class Application(t.TypedDict):
     health: str
     health_port: int
     health_command: list[str] | None
+    health_command_seconds: int | None
     routes: list[routes.Route]
     logins: dict[str, str]
     tcp_ports: dict[int, int]
@@ -150,9 +154,18 @@ def update_policy(value: t.Any) -> str:
     return str(v.one_of("digest", "patch", "minor", "none")("none" if value is False else value))
 
 
+def time_zone(value: t.Any) -> str:
+    accepted = "a name of the IANA database, such as America/Sao_Paulo"
+    name = str(v.matching(r"[\w+/-]+", accepted)(value))
+    if not is_time_zone(name):
+        raise Problem("", value, "is not a known time zone", accepted)
+    return name
+
+
 KEYS: dict[str, Key] = {
     "image": Key(v.matching(r"\S+", "an image, such as registry.example.org/team/backend:1.4.2")),
     "build": Key(build.read),
+    "extends": Key(v.matching(NAME.pattern, "the name of another entry"), "", shapes=True),
     "update": Key(update_policy, "patch"),
     "hosts": Key(v.matching(r"[\w.-]+", "the name of an inventory group"), shapes=True),
     "kubernetes": Key(target.target, shapes=True),
@@ -170,6 +183,7 @@ KEYS: dict[str, Key] = {
     "test_release": Key(copy_keys.test_release, copy_keys.test_release(False), shapes=True),
     "copies": Key(copy_keys.COPIES, copy_keys.COPIES({}), secret=True),
     "schedule": Key(v.schedule, "", shapes=True),
+    "time_zone": Key(time_zone, ""),
     "once": Key(v.boolean, False, shapes=True),
     "singleton": Key(v.boolean, False, shapes=True),
     "stateful": Key(service_keys.stateful, {}, shapes=True),
@@ -180,6 +194,7 @@ KEYS: dict[str, Key] = {
     "health": Key(v.request_path, "", shapes=True, web=True),
     "health_port": Key(v.port, 0, shapes=True, web=True),
     "health_command": Key(words.command),
+    "health_command_seconds": Key(v.number(1, 120)),
     "routes": Key(v.list_of(routes.route), [], shapes=True, web=True),
     "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
     "tcp_ports": Key(v.tcp_ports, {}, shapes=True, web=True),
@@ -255,6 +270,9 @@ def parse(name: str, given: t.Any, only: t.Container[str] = KEYS) -> tuple[dict[
         return app, [AppProblem(name, "", None, "has a name that cannot be used", accepted)]
     if not isinstance(given, t.Mapping):
         return app, [AppProblem(name, "", None, "is not a dictionary", "a dictionary with at least image and hosts")]
+    if isinstance(wrong := given.get("extends"), Problem):
+        # Without the keys of the other entry, each further finding could be false.
+        return app, [AppProblem(name, "extends", wrong.value, wrong.problem, wrong.accepted)]
     stated = [str(key) for key, value in given.items() if value is not None]
     # A mistyped key is one fault. What follows from its absence is not reported.
     intended = [key if key in KEYS else v.meant(key, KEYS) for key in stated]
@@ -325,6 +343,9 @@ def contradictions(app: App, stated: t.Sequence[str]) -> t.Iterator[AppProblem]:
         yield AppProblem(name, "port" if app["port"] else "replicas", None, "does not fit a scheduled job", "a job without port and replicas")
     if app["health_command"] and (app["port"] or app["ports"] or app["schedule"]):
         yield AppProblem(name, "health_command", None, "is for workers", "no port or schedule")
+    for key, needed in (("health_command_seconds", "health_command"), ("time_zone", "schedule")):
+        if key in stated and needed not in stated:
+            yield AppProblem(name, key, None, f"has no effect without {needed}", f"{key} together with {needed}")
     if app["drain_first"] and (app["port"] or app["ports"] or app["schedule"] or app["kubernetes"] or app["once"]):
         yield AppProblem(name, "drain_first", None, "is for workers on hosts", "no port, schedule, once or kubernetes")
     for variable in sorted(set(app["env"]) & set(app["secrets"])):

@@ -63,6 +63,7 @@ class Original:
         if not isinstance(entry, dict):
             return set()
         copies = entry.get("copies")
+        entry = self.applications.inventory.written(self.name)
         written = {key: entry.get(key) for key in logins.COMMANDS}
         written["mask"] = copies.get("mask") if isinstance(copies, dict) else copies
         return {key for key, value in written.items() if not re.search(r"\{[{%]", str(value))}

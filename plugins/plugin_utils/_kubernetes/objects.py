@@ -129,7 +129,8 @@ class Builder:
         """As on a host, the command runs twice a minute, and the third failure leads to a restart."""
         if not self.app["health_command"]:
             return {}
-        check = {"exec": {"command": compose.literal(self.app["health_command"])}, "timeoutSeconds": 10}
+        seconds = self.app["health_command_seconds"] or 10
+        check = {"exec": {"command": compose.literal(self.app["health_command"])}, "timeoutSeconds": seconds}
         tries = math.ceil(self.own["start_seconds"] / 2)
         return {
             "startupProbe": {**check, "periodSeconds": 2, "failureThreshold": tries},
@@ -263,7 +264,8 @@ class Builder:
 
     def cron_job(self) -> Object:
         template = {"metadata": {"labels": labels_of(self.cluster, self.name, JOB)}, "spec": self.job(self.app["command"], self.app["timeout_seconds"])}
-        when = {"schedule": target.schedule_of(self.app["schedule"]), "timeZone": self.time_zone, "suspend": False}
+        zone = self.app["time_zone"] or self.time_zone
+        when = {"schedule": target.schedule_of(self.app["schedule"]), "timeZone": zone, "suspend": False}
         return self.make("CronJob", {**when, "concurrencyPolicy": "Forbid", "jobTemplate": template})
 
     def service(self) -> Object:

@@ -71,7 +71,9 @@ def strictest(*policies: str) -> str:
 
 def origins_of_application(inventory: Inventory, name: str, reference: str) -> list[list[str]]:
     if name not in inventory.presets:
-        return origins.origins_of(inventory.variables, [["platform_apps", name, "image"]], reference)
+        entries = inventory.own_applications()
+        owners = [each for each in (name, *inventory.bases_of(name)) if inventory.outer(entries[each]).get("image")]
+        return origins.origins_of(inventory.variables, [["platform_apps", [*owners, name][0], "image"]], reference)
     variables = inventory.of_preset(name, min(inventory.presets[name].hosts or ())).variables
     return origins.origins_of(variables, origins.named_in(inventory.applications()[name]["image"]), reference)
 

@@ -128,7 +128,7 @@ CODES: dict[str, Code] = {
     "APP_UNQUOTED": Code(WARNING, False, "A text of an application has no quotes, and other readers of the file take it for a number or a boolean."),
     "APP_COMMAND": Code(WARNING, False, "A command has something that only a shell would understand."),
     "APP_HOST_NAME": Code(WARNING, False, "An application names a host that will not resolve, or a closed port."),
-    "APP_SCHEDULE": Code(WARNING, False, "A job is due at a time that daylight saving time leaves out."),
+    "APP_SCHEDULE": Code(WARNING, False, "A job is due in an hour that the clocks skip, or not by its `TZ`."),
     "APP_SINGLETON": Code(WARNING, False, "An application starts a known scheduler, and is no singleton."),
     "APP_IMAGE_VOLUME": Code(WARNING, False, "An image declares a volume, which each host has for itself, or which a pod does not keep."),
     "APP_VOLUME_APART": Code(WARNING, False, "What looks like one volume is several directories."),

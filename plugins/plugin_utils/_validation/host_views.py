@@ -162,13 +162,20 @@ class Resolver:
         return self.with_presets({**found, **view.values}, view)
 
     def with_presets(self, values: dict[str, t.Any], view: HostView) -> dict[str, t.Any]:
-        """The entries of presets in place of their variables, so that those count for one application only."""
+        """The entries of presets in place of their variables, so that those count for one application only.
+
+        An entry with `extends` is written out, so that it changes with the other one.
+        """
         inventory = self.app_view(view.raw)
         # The user's own entries may name an image that is not locked yet.
-        if not inventory.presets or values.get("platform_apps") is fingerprints.UNKNOWN:
+        if values.get("platform_apps") is fingerprints.UNKNOWN:
             return values
         entries = dict(values.get("platform_apps") or {})
-        for name in inventory.presets.keys() & view.tiers.keys():
+        extending = [name for name, entry in entries.items() if isinstance(entry, dict) and "extends" in entry]
+        derived = {*inventory.presets, *extending}
+        if not derived:
+            return values
+        for name in derived & view.tiers.keys():
             try:
                 entries[name] = plain(inventory.application(name, KEYS))
             except Exception:  # a wrong variable has its own finding

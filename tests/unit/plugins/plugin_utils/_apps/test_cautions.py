@@ -37,6 +37,14 @@ def said(problems):
         ({"schedule": "30 2 * * *"}, "America/Sao_Paulo", []),
         ({"schedule": "30 2 * * mon"}, "Europe/Berlin", []),
         ({"schedule": "30 * * * *"}, "Europe/Berlin", []),
+        ({"schedule": "30 2 * * *", "time_zone": "Europe/Berlin"}, "Etc/UTC", ["APP_SCHEDULE"]),
+        ({"schedule": "30 2 * * *", "time_zone": "Etc/UTC"}, "Europe/Berlin", []),
+        ({"schedule": "0 9 * * *", "env": {"TZ": "America/Sao_Paulo"}}, "Etc/UTC", ["APP_SCHEDULE"]),
+        ({"schedule": "0 9 * * *", "env": {"TZ": ":Europe/London"}}, "Etc/UTC", ["APP_SCHEDULE"]),
+        ({"schedule": "0 9 * * *", "env": {"TZ": "America/Sao_Paulo"}, "time_zone": "Etc/UTC"}, "Etc/UTC", []),
+        ({"schedule": "0 9 * * *", "env": {"TZ": "UTC"}}, "Etc/UTC", []),
+        ({"schedule": "0 * * * *", "env": {"TZ": "America/Sao_Paulo"}}, "Etc/UTC", []),
+        ({"schedule": "0 * * * *", "env": {"TZ": "Asia/Kolkata"}}, "Etc/UTC", ["APP_SCHEDULE"]),
     ],
 )
 def test_commands_and_schedules(keys, zone, codes):
