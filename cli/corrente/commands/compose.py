@@ -36,7 +36,7 @@ def import_command() -> None:
     "--to-platform", metavar="SERVICE", multiple=True, help="Replace this database, even if that needs edits."
 )
 @click.option("--replace", is_flag=True, help="Replace the entries that have the same names.")
-@click.option("--no-build", is_flag=True, help="Check the images at their first deployment, and not now.")
+@click.option("--no-build", is_flag=True, hidden=True, expose_value=False)
 @click.option("--dry-run", is_flag=True, help="Show the entries, and change nothing.")
 @pass_project
 def compose_command(
@@ -49,18 +49,17 @@ def compose_command(
     keep: tuple[str, ...],
     to_platform: tuple[str, ...],
     replace: bool,
-    no_build: bool,
     dry_run: bool,
 ) -> None:
     """Write the services of a Compose file into platform_apps, and list what could not be translated.
 
     Several files are merged in their order, as by `docker compose -f a.yml -f b.yml`.
     PostgreSQL, MongoDB, Redis, Neo4j and MinIO become `uses`, and other databases stateful applications.
-    Values that look secret are encrypted. An image is built if it has to take the place of a mount, or has a volume.
+    Values that look secret are encrypted.
 
     \b
       corrente import compose docker-compose.yml --dry-run
       corrente import compose compose.yaml compose.prod.yaml --env-file .env.production --skip adminer
     """
     stack = reader.read(files[0].absolute(), env_file, os.environ, files[1:])
-    importing.write(project, stack, Choices(skip, profile, keep, to_platform), hosts, replace, dry_run, not no_build)
+    importing.write(project, stack, Choices(skip, profile, keep, to_platform), hosts, replace, dry_run)

@@ -29,7 +29,10 @@ BECOMES = {
     "healthcheck.test": ("health", "health_command"),
     "stop_grace_period": ("stop_seconds",),
     "cap_add": ("capabilities",),
-    "labels": ("routes", "port"),
+    "labels": ("routes",),
+    "ports": ("port", "tcp_ports"),
+    "environment": ("env",),
+    "healthcheck.timeout": ("health_command_seconds",),
 }
 # Their items or effects are listed one by one.
 LISTS, CONTAINERS = ("volumes", "tmpfs", "ports", "expose"), ("environment", "env_file", "profiles")
@@ -76,7 +79,7 @@ def fate_of_port(key: str, target: str, service: Service) -> tuple[str, str]:
 
 def fate_of_key(key: str, service: Service, rest: t.Container[str]) -> tuple[str, str]:
     entry, top = service.entry, key.partition(".")[0]
-    if key in rest:
+    if key in rest and not key.startswith("labels.traefik."):
         return (REPLACED, PLATFORM) if OF_THE_PLATFORM.match(key) else (DROPPED, "")
     if key in (*CONTAINERS, "read_only") or (key == "working_dir" and service.has_directory):
         return CARRIED, ""
@@ -91,7 +94,7 @@ def fate_of_key(key: str, service: Service, rest: t.Container[str]) -> tuple[str
 
 def fate_of_variable(name: str, value: str, service: Service) -> tuple[str, str]:
     written = service.entry.get("env", {}).get(name, service.entry.get("secrets", {}).get(name))
-    if written is None:
+    if written is None or name in service.withheld:
         return DROPPED, ""
     if name in service.rewritten:
         return REPLACED, PLATFORM

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import os
 import pathlib
@@ -17,6 +18,7 @@ from corrente.compose.model import Service, listed
 SETTINGS = re.compile(r"(?!.*compose|.*lock\b)([^.]+|.*\.(conf|cfg|ini|toml|ya?ml|properties|template|json|sh|html))")
 CODE = {".py", ".js", ".jsx", ".ts", ".tsx", ".vue", ".rb", ".php", ".go", ".rs", ".java", ".cs", ".ex"}
 SKIPPED = re.compile(r"\..*|node_modules|vendor|venv|inventories|playbooks|tests?|docs?|dist|target")
+PROXIES = re.compile(r"(nginx|caddy|httpd|haproxy|openresty|envoy|frankenphp)[\w-]*")
 MOST_FILES, LARGEST = 2000, 100_000
 
 
@@ -41,6 +43,7 @@ def shown(file: pathlib.Path, root: pathlib.Path) -> str:
     return os.path.relpath(file, root)
 
 
+@functools.cache
 def has_code(directory: pathlib.Path) -> bool:
     return any(os.path.splitext(name)[1] in CODE for name in project_files(".", str(directory)))
 
@@ -95,7 +98,7 @@ def scripts(service: Service, directory: pathlib.Path) -> list[str]:
     program, found = program_of(service), []
     names = set(re.findall(r"[\w.-]+\.sh\b", " ".join([program, *arguments(service, "ENTRYPOINT")])))
     if names:
-        found += [re.sub(r"(?m)^\s*#.*", "", text) for file, text in sources(directory) if file.name in names]
+        found += [re.sub(r"(?m)^\s*#.*", "", text) for file, text in sources(directory).items() if file.name in names]
     if script := re.search(r"\b(?:npm|yarn|pnpm) (?:run )?([\w:-]+)", program):
         with contextlib.suppress(OSError, ValueError, LookupError, TypeError):
             found.append(str(json.loads((directory / "package.json").read_bytes())["scripts"][script[1]]))
@@ -106,15 +109,14 @@ def exposed(service: Service) -> list[int]:
     return [int(port) for port in re.findall(r"(?<!\S)(\d+)(?:/tcp)?(?!\S)", " ".join(arguments(service, "EXPOSE")))]
 
 
-def sources(context: pathlib.Path) -> t.Iterator[tuple[pathlib.Path, str]]:
+@functools.cache
+def sources(context: pathlib.Path) -> dict[pathlib.Path, str]:
     """The files that may name another service, with their texts."""
-    count = 0
+    found: dict[pathlib.Path, str] = {}
     for parent, folders, names in os.walk(context):
-        folders[:] = sorted(name for name in folders if not SKIPPED.fullmatch(name))
+        folders[:] = sorted(name for name in folders if not SKIPPED.fullmatch(name) and len(found) < MOST_FILES)
         for file in (pathlib.Path(parent, name) for name in sorted(names)):
             is_wanted = file.suffix in CODE or SETTINGS.fullmatch(file.name)
             if is_wanted and file.is_file() and os.access(file, os.R_OK) and file.stat().st_size < LARGEST:
-                yield file, file.read_text("utf-8", "replace")
-                count += 1
-        if count > MOST_FILES:
-            return
+                found[file] = file.read_text("utf-8", "replace")
+    return found

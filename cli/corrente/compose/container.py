@@ -12,7 +12,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
 from corrente.compose import links
-from corrente.compose.model import Service, Stack, Target, is_true, listed, mapping
+from corrente.compose.model import Service, Stack, Target, Urgent, is_true, listed, mapping
 from corrente.errors import Failure
 from corrente.user_text import read_text
 from corrente.variables import SECRET_NAME, Secret
@@ -74,9 +74,7 @@ def image(service: Service, stack: Stack, target: Target) -> None:
         else:
             build.setdefault("secrets", {})[options.get("target") or options["source"]] = content
     if not (stack.directory / context / build.get("dockerfile", "Dockerfile")).is_file():
-        service.note(f"There is no {build.get('dockerfile', 'Dockerfile')} in {build['context']}.")
-    if service.image:
-        service.remark(f"The image is built and named by the platform, not {service.image}.")
+        service.note(Urgent(f"There is no {build.get('dockerfile', 'Dockerfile')} in {build['context']}."))
     service.entry.update(build=build if len(build) > 1 else build["context"], hosts=target.hosts)
 
 
@@ -118,6 +116,16 @@ def limit_of(service: Service, name: str, short_key: str, read: t.Callable[[str]
     return 0
 
 
+def seconds_of(service: Service, *keys: str) -> int:
+    """Returns a duration, or 0 if the service does not state it."""
+    if not (period := service.take(*keys)):
+        return 0
+    if DURATION.sub("", period) and period != "0":
+        cause = f"has a {keys[-1]} that cannot be read"
+        raise service.refusal(keys[0], cause, "Accepted is a time with units, such as 1m30s.", period)
+    return max(1, math.ceil(sum(float(number) * SECONDS[unit] for number, unit in DURATION.findall(period))))
+
+
 def limits(service: Service, _stack: Stack, _target: Target) -> None:
     entry = service.entry
     if size := limit_of(service, "memory", "mem_limit", in_bytes):
@@ -126,12 +134,8 @@ def limits(service: Service, _stack: Stack, _target: Target) -> None:
         entry["cpus"] = cpus
     if replicas := service.take("deploy", "replicas") or service.take("scale"):
         entry["replicas"] = int(replicas)
-    if period := service.take("stop_grace_period"):
-        if DURATION.sub("", period) and period != "0":
-            cause = "has a stop_grace_period that cannot be read"
-            raise service.refusal("stop_grace_period", cause, "Accepted is a time with units, such as 1m30s.", period)
-        seconds = sum(float(number) * SECONDS[unit] for number, unit in DURATION.findall(period))
-        entry["stop_seconds"] = max(1, math.ceil(seconds))
+    if seconds := seconds_of(service, "stop_grace_period"):
+        entry["stop_seconds"] = seconds
 
 
 def confinement(service: Service, _stack: Stack, _target: Target) -> None:

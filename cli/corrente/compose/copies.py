@@ -83,13 +83,13 @@ def image_of(dockerfile: str, build: Build, root: str) -> Stage:
         if word.upper() == "FROM":
             base, *name = text.lower().split() or [""]
             before = stages.get(base) or first_stage(base)
-            stage = stages[str(count)] = Stage(before.directory, dict(before.files), list(before.volumes))
+            stage = stages[str(count)] = Stage(before.directory, dict(before.files))
             stages.update(dict.fromkeys(name[1:], stage))
             count += 1
         elif word.upper() == "WORKDIR":
             stage.directory = posixpath.normpath(posixpath.join(stage.directory, text.strip("\"'")))
         elif word.upper() in ("COPY", "ADD"):
             copy_into(stage, text, context, stages)
-        elif word.upper() == "VOLUME":
-            stage.volumes += words_of(text)
-    return stages.get(build.target.lower(), stage)
+    stage = stages.get(build.target.lower(), stage)
+    stage.sources = {name for each in stages.values() for name in each.files.values()}
+    return stage

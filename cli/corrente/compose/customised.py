@@ -5,8 +5,8 @@ from __future__ import annotations
 
 import re
 
-from corrente.compose import apoc, builds, environment, mounts, stores
-from corrente.compose.model import Service, Stack, listed
+from corrente.compose import apoc, builds, environment, stores
+from corrente.compose.model import Service, Stack
 
 # Owners of images that have only the server, or an extension of EXTENSIONS.
 MAKERS = ("", "library", "bitnami", "bitnamilegacy", "pgvector", "ankane", "postgis", "valkey", "mongodb", "minio")
@@ -51,14 +51,14 @@ def addition(service: Service, stack: Stack) -> str:
         return "it is a vendor's image, which may have more extensions or roles"
     if builds.arguments(service, "RUN", "COPY", "ADD"):
         return "its Dockerfile adds to the image"
-    if "docker-entrypoint-initdb.d" in str([service.rest.get("volumes"), service.rest.get("configs")]):
+    if "docker-entrypoint-initdb.d" in str([service.mounts, service.rest.get("configs")]):
         return "it has initialisation scripts"
     if names := own_variables(service):
         return f"it sets {', '.join(names)}"
     options = re.findall(r"(?<!\S)(?:--|-c +(?=\w+=))([\w.-]+)", builds.program_of(service))
     if options := [option for option in options if option not in PLAIN_OPTIONS]:
         return f"its command sets {', '.join(options)}"
-    for mount in (mounts.mount_of(given, service) for given in listed(service.rest.get("volumes"))):
+    for mount in service.mounts:
         source = stack.directory / mount.source
         if mount.kind == "bind" and SETTINGS.search(mount.path) and (source.is_file() or any(source.glob("*"))):
             return f"it has its own files at {mount.path}"

@@ -1,20 +1,22 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Names the switches, servers and keys for development that would go public with a service."""
+"""Names the switches and servers for development that would go public with a service, and withholds its keys."""
 
 from __future__ import annotations
 
 import contextlib
-import functools
 import pathlib
 import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import named
-from corrente.compose import builds, local_addresses, recipes
-from corrente.compose.model import Service, Stack, Target
+from corrente import variables
+from corrente.compose import builds, recipes
+from corrente.compose.model import Service, Stack, Target, Urgent
 from corrente.errors import Failure
+from corrente.secret_store import variable_for
 from corrente.user_text import read_text
+from corrente.yaml_tree import Template
 
 # The names of variables, with the values that are for development.
 SWITCHES = {
@@ -35,20 +37,22 @@ LINES = {
     r"^SECRET_KEY *= *\(?\s*['\"]": "has the SECRET_KEY",
 }
 EXAMPLES = (".example", ".sample", ".dist", ".template")
+PLACEHOLDER = re.compile(r"(?i)(change|replace)[ _-]?(me|this|it)|\byour[ _-]|insecure")
+FOR_A_SERVER = re.compile(r"(?i)DB|DATA|SQL|PG|POSTGRES|MONGO|REDIS|NEO4J|RABBIT|AMQP|BROKER|MINIO|S3|AWS|ELASTIC")
 
 
 def switches_of(service: Service) -> list[str]:
     built_in = {name: value for word, name, value in builds.declared_variables(service.dockerfile) if word == "ENV"}
     found = []
-    for name, value in {**service.own_settings, **built_in, **service.environment}.items():
+    for name, value in {**built_in, **service.environment}.items():
         for names, values in SWITCHES.items():
             if re.fullmatch(values, value.strip("\"'").lower()) and re.fullmatch(names, name.upper()):
                 found.append(name)
     return found
 
 
-def note_debugging(service: Service, stack: Stack, target: Target) -> None:
-    if not local_addresses.visited_at(service) and "tcp_ports" not in service.entry:
+def note_debugging(service: Service, _stack: Stack, target: Target) -> None:
+    if not recipes.is_for_visitors(service) and "tcp_ports" not in service.entry:
         return
     if switches := switches_of(service):
         service.note(f"It goes public with settings for development: {', '.join(switches)}. Change them in env.")
@@ -57,21 +61,19 @@ def note_debugging(service: Service, stack: Stack, target: Target) -> None:
     if server := SERVERS.search(program):
         effect = "which is for development, and may show its code or not answer visitors"
         service.note(f"It goes public with `{server[0]}`, {effect}. Give it a command for production.")
-    if context and context not in stack.fixed_settings:
-        stack.fixed_settings[context] = list(fixed_settings(context, target.root))
-    if context and stack.fixed_settings[context]:
-        service.note(f"Its code goes public as it is: {named(stack.fixed_settings[context])}. Use variables there.")
+    if context and (fixed := list(fixed_settings(context, target.root))):
+        service.note(f"Its code goes public as it is: {named(fixed)}. Use variables there.")
 
 
 def fixed_settings(context: pathlib.Path, root: pathlib.Path) -> t.Iterator[str]:
-    for file, text in builds.sources(context):
+    for file, text in builds.sources(context).items():
         for pattern, cause in LINES.items() if file.suffix == ".py" else ():
             if re.search(pattern, text, re.MULTILINE):
                 yield f"{builds.shown(file, root)} {cause}"
 
 
 def texts_in_git(file: pathlib.Path) -> dict[pathlib.Path, str]:
-    """The env file and the examples from which it may be copied, as far as Git has them."""
+    """Returns the file and the examples from which it may be copied, as far as Git has them."""
     names, found = [file.name, *(file.name + end for end in EXAMPLES)], {}
     for name in filter(None, git(str(file.parent), "ls-files", "-z", "--", *names).split("\0")):
         with contextlib.suppress(Failure):
@@ -79,30 +81,28 @@ def texts_in_git(file: pathlib.Path) -> dict[pathlib.Path, str]:
     return found
 
 
-def note_keys(stack: Stack, target: Target) -> None:
-    """The login of a server that stays private is no key to the site."""
-    if not any(service.entry.keys() & {"routes", "tcp_ports"} for service in stack.apps):
-        return
-    in_git = functools.cache(texts_in_git)
-    logins = {
-        value for each in stack.apps if recipes.recipe_of(each) for value in each.entry.get("secrets", {}).values()
-    }
-    for service in stack.apps:
-        found: dict[pathlib.Path, list[str]] = {}
+def withhold_keys(stack: Stack, target: Target) -> None:
+    """Leaves out each key that can be guessed. Its entry then stops a deployment until it has a value."""
+    files, commands = [stack.file, *stack.later, *sorted(stack.env_files)], dict[str, str]()
+    in_git = {each: text for file in files for each, text in texts_in_git(file).items()}
+    # The login of a server that stays private is no key to the site.
+    servers = [each for each in stack.apps if not each.is_own and "ports" in each.entry]
+    logins = {value for each in servers for value in each.entry.get("secrets", {}).values()}
+    for service in (each for each in stack.apps if each not in servers):
         for name, value in service.entry.get("secrets", {}).items():
-            origin = service.origins.get(name)
-            if (
-                not origin
-                or name in service.rewritten
-                or value in logins
-                or any(f":{each}@" in value for each in logins)
-            ):
+            is_login = (value in logins and FOR_A_SERVER.search(name)) or any(f":{each}@" in value for each in logins)
+            if is_login or name in service.rewritten or not variables.looks_secret(name, value):
                 continue
-            files = (
-                [origin] if origin == stack.file else [file for file, text in in_git(origin).items() if value in text]
-            )
-            for file in files[:1]:
-                found.setdefault(file, []).append(name)
-        for file, names in found.items():
-            cause = f"Whoever can read {builds.shown(file, target.root)} in Git knows {', '.join(names)}"
-            service.note(f"{cause}. Set new values with `corrente secrets set NAME --app APP`.")
+            known = [file for file, text in in_git.items() if value in text]
+            if PLACEHOLDER.search(value) or (known and not variables.looks_secret("", value)):
+                service.withheld.append(name)
+                commands[name] = f"{commands.get(name, f'secrets set {name}')} --app {service.app}"
+            elif known:
+                service.note(f"Whoever can read {builds.shown(known[0], target.root)} in Git knows {name}. Change it.")
+    for service in stack.apps:
+        for name in service.withheld:
+            variable, advice = variable_for(service.app, ["secrets", name]), f"Run {target.command(commands[name])}"
+            service.put("secrets", name, Template(f"{{{{ {variable} | mandatory('{advice}') }}}}"))
+    if commands:
+        cause = "Placeholders, and passwords that are in Git, are not imported. A deployment needs new values"
+        stack.notes.append(Urgent(f"{cause}: run {' and '.join(map(target.command, commands.values()))}."))

@@ -7,7 +7,7 @@ import functools
 import re
 
 from corrente import variables
-from corrente.compose import links, local_addresses, routes, stores
+from corrente.compose import builds, links, local_addresses, network, routes, stores
 from corrente.compose.model import Service, Stack, Target
 from corrente.yaml_tree import Template
 
@@ -23,6 +23,14 @@ ROLE = re.compile(
 )
 DATABASE_NAME = re.compile(r"(?P<server>\w*?)_?(DB|DATABASE)(_?NAME)?")
 REDIS_NUMBER = re.compile(r"(?i)(REDIS|VALKEY|CELERY|CACHE|BROKER|QUEUE).*(DB|DATABASE)(_?(INDEX|NUM\w*))?$|REDIS_DB_")
+FURTHER_DATABASE = re.compile(
+    r"(?i)(DB|DATABASE|POSTGRES|MONGO)\w*(?<!USER)(?<!USER_)(?<!HOST)NAMES?$|(DB|DATABASE)S?$"
+)
+# Options of a URL for which the platform has its own values, or which only tune the client.
+PLAIN_OPTION = re.compile(
+    r"(?i)(ssl\w*|tls\w*|authSource|replicaSet|directConnection|retryWrites|w|\w*timeout\w*|\w*pool\w*)=.*"
+    r"|connection_limit=\d+|schema=public|charset=utf8|serverVersion=.*"
+)
 
 
 @functools.cache
@@ -85,10 +93,12 @@ def rewrite_addresses(service: Service, stack: Stack) -> tuple[dict[str, str], d
         if other.kind == "s3" or not address["scheme"]:
             if stack.is_secret("", database + (address["query"] or "")):
                 rewritten[name] = variables.Secret(new)
+        elif not all(map(PLAIN_OPTION.fullmatch, filter(None, (address["query"] or "?")[1:].split("&")))):
+            other.hinder(f"{name} of {service.name} needs its options after ?")
         elif address["query"]:
-            service.note(f"The options after ? in {name} are left out.")
-        if other.kind == "redis" and database not in ("", "0"):
-            service.note(f"{name} had a numbered database. The application has one: clearing a cache clears its queue.")
+            service.remark(f"The options after ? in {name} are left out.")
+        if other.kind == "redis" and address["scheme"]:
+            other.numbers.add(database or "0")
     return rewritten, prefixes
 
 
@@ -134,10 +144,11 @@ def environment(service: Service, stack: Stack, _target: Target) -> None:
     rewritten, prefixes = rewrite_addresses(service, stack)
     addressed = [other for name, other in service.used.items() if f"${{{name}." in " ".join(rewritten.values())]
     service.rewritten = rewritten
+    # A tool or a web server that waits for a database does not have its address built in.
+    is_bystander = network.is_tool(service) or builds.PROXIES.fullmatch(service.product)
     for needed in links.needed_by(service, stack):
-        if needed.kind and needed not in addressed and stores.use(service, needed):
-            hint = f"If it connects, use {stores.reference(needed, 'url')}."
-            service.note(f"No variable has the address of {needed.name}. {hint}")
+        if needed.kind and needed not in addressed and not is_bystander:
+            needed.hinder(f"no variable of {service.name} has its address, which is {stores.reference(needed, 'url')}")
     hosted = {role_of(name)[0] for name, value in service.environment.items() if value and role_of(name)[1] == "host"}
     for name, value in service.environment.items():
         role, other = role_of(name)[1], owner_of(name, value, service, prefixes, hosted)
@@ -156,33 +167,33 @@ def environment(service: Service, stack: Stack, _target: Target) -> None:
             service.put("secrets" if isinstance(rewritten[name], variables.Secret) else "env", name, rewritten[name])
         else:
             put_variable(name, value, service, stack)
-    note_missing(service, addressed, " ".join([*rewritten.values(), *service.entry.get("secret_files", {}).values()]))
-    check_redis_number(service)
+    check_login(service, addressed, " ".join([*rewritten.values(), *service.entry.get("secret_files", {}).values()]))
+    for other in service.used.values():
+        check_databases(service, other, hosted - set(prefixes))
 
 
-def check_redis_number(service: Service) -> None:
-    """The platform's Redis refuses SELECT of any number but the application's own."""
-    redis = service.used.get("redis")
-    if not redis or not redis.kind:
-        return
-    for name, value in service.environment.items():
-        if REDIS_NUMBER.search(name) and value.isdecimal() and name not in service.rewritten:
-            redis.hinder(f"{name} of {service.name} selects a database by its number")
-            service.note(f"{name} selects a database of Redis, and the application has only ${{redis.database}}.")
-    if not re.search(r"\$\{redis\.(url|database)", " ".join(service.rewritten.values())):
-        # Its author can tell what the code of a build selects.
-        if "build" not in service.entry:
-            redis.hinder(f"no variable of {service.name} has a database's number, so its image may select any")
-        service.note("It gets one database of Redis. If it selects one by its number, give it ${redis.database}.")
+def check_databases(service: Service, other: Service, elsewhere: set[str]) -> None:
+    """An application gets one database, and cannot create or select another. ``elsewhere`` are prefixes of others."""
+    left = {name: value for name, value in service.environment.items() if name not in service.rewritten}
+    own = service.entry["uses"][other.kind or other.app].get("database")
+    for name, value in left.items():
+        is_name = re.fullmatch(r"(?i)(?!(true|false|yes|no)$)[a-z][\w,-]*", value) and role_of(name)[0] not in elsewhere
+        if other.kind in stores.NAMES and is_name and value != own and FURTHER_DATABASE.search(name):
+            other.hinder(f"{name} of {service.name} names a further database")
+        if other.kind == "redis" and REDIS_NUMBER.search(name) and value.isdecimal():
+            other.hinder(f"{name} of {service.name} selects a database by its number")
+    for file, text in service.code.items() if other.kind == "postgresql" else ():
+        if links.CREATES_DATABASES.search(text):
+            other.hinder(f"{service.name} creates databases, in {file}")
+    if other.kind == "redis" and not re.search(r"\$\{redis\.(url|database)", " ".join(service.rewritten.values())):
+        other.hinder(f"{service.name} may select any database, and has no variable for ${{redis.database}}")
 
 
-def note_missing(service: Service, addressed: list[Service], written: str) -> None:
-    """What a connection needs now, and no variable has."""
+def check_login(service: Service, addressed: list[Service], written: str) -> None:
+    """A connection now needs the platform's login, for which the application must have variables."""
     for other in addressed:
-        other.is_addressed = True
         in_url = other.kind not in ("s3", "neo4j") and re.search(rf"\{{{other.kind}\.\w*url", written)
         missing = [each for value in stores.LOGIN if (each := stores.reference(other, value)) not in written]
         # The proxy logs in for a client of Redis that has no login at all.
         if missing and not in_url and not (other.kind == "redis" and len(missing) == len(stores.LOGIN)):
-            other.hinder(f"{service.name} has no variables for another login")
-            service.note(f"{other.name} now needs a login. Give the application {' and '.join(missing)}.")
+            other.hinder(f"{service.name} has no variable for {' and '.join(missing)}")

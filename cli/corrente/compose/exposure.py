@@ -6,7 +6,7 @@ from __future__ import annotations
 import collections
 import os
 
-from corrente.compose import builds, local_addresses, network, proxies, recipes
+from corrente.compose import builds, network, recipes, routes
 from corrente.compose.model import Service, Stack
 
 
@@ -27,8 +27,7 @@ def runs_own_code(service: Service) -> bool:
 
 def is_at_the_front(service: Service) -> bool:
     """A web server, or a service for which the file has routes."""
-    has_routes = service.proxied or "VIRTUAL_HOST" in service.environment or ".rule" in str(service.rest.get("labels"))
-    return bool(has_routes or (proxies.PROXIES.fullmatch(service.product) and service.published))
+    return bool(service.sites or (builds.PROXIES.fullmatch(service.product) and service.published))
 
 
 def main_of(candidates: list[Service], stack: Stack) -> list[Service]:
@@ -39,21 +38,12 @@ def main_of(candidates: list[Service], stack: Stack) -> list[Service]:
     return sorted(published, key=lambda service: (service is not first, -counts[maker_of(service.image)]))[:1]
 
 
-def ports_for_browsers(service: Service) -> set[int]:
-    """The ports of the developer's machine to which its variables send browsers."""
-    build, found = service.entry.get("build"), set()
-    for value in [*service.environment.values(), *(build.get("args", {}).values() if isinstance(build, dict) else ())]:
-        for address in local_addresses.ADDRESS.finditer(value):
-            if address["port"] and address["scheme"] in local_addresses.SCHEMES:
-                found.add(int(address["port"]))
-    return found
-
-
 def choose_own(stack: Stack) -> None:
     candidates = [each for each in stack.apps if not recipes.recipe_of(each) and not network.is_tool(each)]
     own = [each for each in candidates if runs_own_code(each) or is_at_the_front(each)] or main_of(candidates, stack)
     makers = {maker_of(service.image) for service in own if service.image}
-    ports = {port for service in own for port in ports_for_browsers(service)}
+    settings = str([(service.environment, service.entry.get("build")) for service in own])
+    ports = {int(address["port"] or 0) for address in routes.LOCAL_URL.finditer(settings)} - {0}
     for service in candidates:
         is_called = any(port.outer in ports for port in service.published)
         service.is_own = service in own or maker_of(service.image) in makers or is_called

@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import image_checks
 from corrente import yaml_tree
-from corrente.compose import accounting, built_images, report, stores, translation
+from corrente.compose import accounting, report, stores, translation
 from corrente.compose.model import Choices, Stack, Target
 from corrente.edits import Entries
 from corrente.errors import Failure
@@ -63,7 +63,11 @@ def target_of(inventory: Inventory, hosts: str) -> Target:
         if set(entry["hosts"]) & set(inventory.groups.get("edge", ())):
             # A port that is open to everyone may be that of an entry that is replaced.
             ports.update(each["port"] for each in entry["ports"] if "any" not in each["from"])
-    return Target(inventory.project.root, hosts, offered, reserved, at_root, ports, exposed)
+    project, versions = inventory.project, {"mongodb": str(inventory.value("mongodb_version", role="mongodb"))}
+    count = len(inventory.groups[hosts])
+    return Target(
+        project.root, hosts, offered, reserved, at_root, ports, exposed, domain, count, versions, project.command
+    )
 
 
 def write_report(project: Project, given: Stack, stack: Stack) -> pathlib.Path:
@@ -74,17 +78,6 @@ def write_report(project: Project, given: Stack, stack: Stack) -> pathlib.Path:
     text = report.for_file(stack, accounting.account(given, stack), sources)
     write_file(str(file), TreeFile(file.name, text.encode(), "0644"), None)
     return file
-
-
-def check_images(project: Project, stack: Stack, builds: bool) -> None:
-    """After the entries are written."""
-    image_checks.store_unchecked(str(project.directory), {each.app: each.source_mounts for each in stack.apps})
-    if not builds:
-        built_images.note_unchecked(built_images.due(stack), "of --no-build")
-    elif due := built_images.due(stack):
-        names = ", ".join(service.app for service in due)
-        click.echo(f"The entries are written. Checking the images of {names}. --no-build skips that.", err=True)
-        built_images.check(due, Inventory(project))
 
 
 def placeholders_in(entries: Entries, names: t.Iterable[str]) -> list[str]:
@@ -105,9 +98,7 @@ def switch_on(project: Project, names: t.Sequence[str]) -> list[pathlib.Path]:
     return list(settings.files)
 
 
-def write(
-    project: Project, given: Stack, choices: Choices, hosts: str, replace: bool, dry_run: bool, builds: bool
-) -> None:
+def write(project: Project, given: Stack, choices: Choices, hosts: str, replace: bool, dry_run: bool) -> None:
     with opened(project) as store:
         target, names = target_of(store.inventory, hosts), store.inventory.applications()
         placeholders = placeholders_in(store.entries, names)
@@ -137,11 +128,10 @@ def write(
     # After the entries, which may be in the same file.
     settings = [] if dry_run else switch_on(project, stack.switches)
     if dry_run:
-        built_images.note_unchecked(built_images.due(stack), "a dry run builds nothing")
         click.echo(report.for_terminal(stack, accounting.account(given, stack)))
         click.echo("platform_apps:" + yaml_tree.block(yaml_tree.tagged(entries), "\n") + "\n\nNothing was changed.")
         return
-    check_images(project, stack, builds)
+    image_checks.store_unchecked(str(project.directory), {each.app: each.source_mounts for each in stack.apps})
     files = " and ".join(map(os.path.relpath, [store.entries.path, *settings, write_report(project, given, stack)]))
     click.echo(report.for_terminal(stack))
     click.echo(f"Wrote {files}. Check them, and run {project.command('deploy')}.")

@@ -9,7 +9,7 @@ import posixpath
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
-from corrente.compose.model import listed, mapping, reading, target_of
+from corrente.compose.model import listed, mapping, target_of
 from corrente.errors import Failure
 
 MERGE_FIRST = "Merge the files with `docker compose config --no-interpolate > merged.yml`, and import that."
@@ -81,39 +81,17 @@ class Total:
             raise Failure(cause, f"Accepted are at most {limit}. Import the services in several files.")
 
 
-def base_of(name: str, services: t.Mapping[str, Keys]) -> str:
-    base = services[name].get("extends")
-    if isinstance(base, dict):
-        if base.get("file"):
-            raise Failure(f"The service {name!r} extends one in another file.", MERGE_FIRST)
-        base = base["service"]
-    return t.cast(str, base or "")
-
-
-def ancestry(name: str, services: t.Mapping[str, Keys]) -> list[str]:
-    """The service, the one that it extends, and so on."""
-    names = [name]
-    while base := base_of(names[-1], services):
-        if base in names or base not in services:
-            cause = f"The service {names[-1]!r} extends {base!r}, which is missing or extends it."
-            raise Failure(cause, "Correct `extends`.")
-        if len(names) > input_limits.MAX_DEPTH:
-            cause = f"The service {name!r} has more than {input_limits.MAX_DEPTH} levels of `extends`."
-            raise Failure(cause, f"Accepted are at most {input_limits.MAX_DEPTH}.")
-        names.append(base)
-    return names
-
-
-def extended(services: t.Mapping[str, Keys], tags: Tags, total: Total) -> dict[str, Keys]:
-    """Each service with the keys that it inherits. No two share a part."""
-    found: dict[str, Keys] = {}
-    for name in services:
-        with reading(name, "keys"):
-            inherited = None
-            for ancestor in reversed(ancestry(name, services)):
-                if ancestor not in found:
-                    own = {key: value for key, value in services[ancestor].items() if key != "extends"}
-                    found[ancestor] = own if inherited is None else merged(inherited, own, tags, ("services", ancestor))
-                    total.add(found[ancestor], ancestor)
-                inherited = found[ancestor]
-    return {name: copy.deepcopy(found[name]) for name in services}
+def extended(name: str, services: t.Mapping[str, Keys], tags: Tags, heirs: tuple[str, ...] = ()) -> Keys:
+    """Returns a service's keys with those that it inherits. ``heirs`` are the services that extend it."""
+    own = dict(services[name])
+    if not (base := own.pop("extends", None)):
+        return own
+    if isinstance(base, dict) and base.get("file"):
+        raise Failure(f"The service {name!r} extends one in another file.", MERGE_FIRST)
+    base = base["service"] if isinstance(base, dict) else base
+    if base in (*heirs, name) or base not in services:
+        raise Failure(f"The service {name!r} extends {base!r}, which is missing or extends it.", "Correct `extends`.")
+    if len(heirs) >= input_limits.MAX_DEPTH:
+        cause = f"The service {heirs[0]!r} has more than {input_limits.MAX_DEPTH} levels of `extends`."
+        raise Failure(cause, f"Accepted are at most {input_limits.MAX_DEPTH}.")
+    return merged(extended(base, services, tags, (*heirs, name)), own, tags, ("services", name))

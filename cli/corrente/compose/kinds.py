@@ -8,15 +8,15 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
-from corrente.compose import builds, container, customised, proxies, stores
+from corrente.compose import builds, container, customised, mounts, network, proxies, stores
 from corrente.compose.builds import program_of
 from corrente.compose.model import Choices, Service, Stack, Target, listed, reading
 from corrente.errors import Failure
 from corrente.text import printable
 
-LEFT_OUT = {
-    "traefik|nginx-proxy|acme-companion|certbot": "the edge has the routes and certificates",
-    "watchtower|autoheal": "the platform updates and restarts containers",
+REPLACED = {
+    "traefik|nginx-proxy|acme-companion|certbot": proxies.EDGE,
+    "watchtower|autoheal": "the platform, which updates and restarts containers",
 }
 CLIENTS = re.compile(
     r"\b(psql|pg_(dump|dumpall|restore|isready)|createdb|(redis|valkey)-cli|mongo(sh|dump|restore|import)?|mc"
@@ -64,7 +64,7 @@ def reason_to_leave_out(service: Service, stack: Stack, choices: Choices) -> str
         return f"it needs --profile {own[0]}"
     if "0" in (service.rest.get("scale"), (service.rest.get("deploy") or {}).get("replicas")):
         return "it has no replicas"
-    return next((reason for images, reason in LEFT_OUT.items() if re.fullmatch(images, service.product)), "")
+    return ""
 
 
 def runs_once(service: Service, stack: Stack) -> bool:
@@ -80,11 +80,12 @@ def runs_once(service: Service, stack: Stack) -> bool:
 def as_before_deploy(service: Service, stack: Stack) -> bool:
     """A service that runs once before others with its image, variables and mounts, as a migration does."""
     same = ("build", "entrypoint", "user", "working_dir")
-    mounts = [(key, each) for key in ("volumes", "secrets", "configs") for each in listed(service.rest.get(key))]
+    files = [(key, each) for key in ("secrets", "configs") for each in listed(service.rest.get(key))]
 
     def fits(other: Service) -> bool:
         is_same = all(other.rest.get(key) == service.rest.get(key) for key in same)
-        has_mounts = all(each in listed(other.rest.get(key)) for key, each in mounts)
+        has_mounts = set(service.mounts) <= set(other.mounts)
+        has_mounts = has_mounts and all(each in listed(other.rest.get(key)) for key, each in files)
         has_variables = service.environment.items() <= other.environment.items()
         is_free = other.app and not other.entry.keys() & {"once", "before_deploy"}
         return bool(other.image == service.image and is_same and has_mounts and has_variables and is_free)
@@ -128,8 +129,10 @@ def check_choices(stack: Stack, choices: Choices) -> None:
 
 def decide(service: Service, stack: Stack, target: Target, choices: Choices) -> None:
     if reason := reason_to_leave_out(service, stack, choices):
-        service.reason = f"Left out: {reason}."
-        service.remark(service.reason)
+        service.reason, service.is_off = f"Left out: {reason}.", True
+        return
+    service.replaced_by = next((by for images, by in REPLACED.items() if re.fullmatch(images, service.product)), "")
+    if service.replaced_by:
         return
     if runs_once(service, stack):
         service.entry["once"] = True
@@ -139,17 +142,19 @@ def decide(service: Service, stack: Stack, target: Target, choices: Choices) -> 
         if not obstacle or service.name in choices.to_platform:
             service.kind = kind
             if addition:
-                service.note(f"The platform's {kind} replaces it, although {addition}. Use --keep if that is needed.")
+                service.hinder(addition)
             return
         more = " Name its extensions in uses.postgresql.extensions then." if kind == "postgresql" else ""
         service.reason = f"It stays a service of its own, because {obstacle}."
-        service.remark(service.reason)
         service.remark(f"For the platform's {kind} instead, import with --to-platform {service.name}.{more}")
     service.app = app_name(service.name, target.reserved)
 
 
 def classify(stack: Stack, target: Target, choices: Choices) -> None:
     for service in stack.services:
+        with reading(service.name, "volumes", service.lines):
+            service.mounts = [mounts.mount_of(given, service) for given in listed(service.take("volumes"))]
+        service.published = network.ports_of("ports", service)
         with reading(service.name, "build or command", service.lines):
             describe(service, stack)
     check_choices(stack, choices)
@@ -157,9 +162,8 @@ def classify(stack: Stack, target: Target, choices: Choices) -> None:
         with reading(service.name, "keys", service.lines):
             decide(service, stack, target, choices)
     for service in stack.services:
-        with reading(service.name, "volumes", service.lines):
-            if (service.app or service.name in choices.skip) and proxies.hand_over_routes(service, stack):
-                service.app = ""
+        if (service.app or service.name in choices.skip) and proxies.hand_over_routes(service, stack):
+            service.app = ""
     for service in stack.apps:
         with reading(service.name, "command", service.lines):
             if as_buckets(service, stack) or (service.entry.get("once") and as_before_deploy(service, stack)):

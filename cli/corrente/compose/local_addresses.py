@@ -5,9 +5,10 @@ from __future__ import annotations
 
 import re
 
-from corrente.compose import builds
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import named
+from corrente.compose import recipes
 from corrente.compose.model import Service, Stack, Target
-from corrente.compose.routes import DOMAIN, LOCAL_NAME, public_host
+from corrente.compose.routes import DOMAIN, LOCAL_NAME, own_host, public_host
 from corrente.yaml_tree import Template
 
 MACHINE = rf"(?:{LOCAL_NAME}|0\.0\.0\.0|\[::1\]|host\.docker\.internal|(?:192\.168|172\.17)(?:\.\d+){{2}})"
@@ -27,7 +28,6 @@ OWN_NAME = re.compile(r"(?i)^(?!.*(MAIL|SMTP|LDAP|AUTH0))(.*(DOMAIN(_NAME)?|FQDN
 ALLOWED_HOSTS = re.compile(r"(?i)(ALLOW(ED)?|TRUSTED|VALID|PERMITTED)_*(HOST(NAME)?S?|DOMAINS)$|HOST_?WHITELIST")
 # Ansible templates a rewritten value, so it may have nothing that Jinja or a reference would read.
 IS_INERT = re.compile(r"[^{}$\\\n]*")
-MOST_NAMED = 3
 
 
 def visited_at(service: Service) -> list[str]:
@@ -49,7 +49,9 @@ def host_in_place_of(address: re.Match[str], name: str, service: Service, stack:
         return ""
     if not scheme and not address["port"]:
         is_own_name = OWN_NAME.search(name) and address[0] == address.string
-        return stack.renamed_hosts.get(host, "".join(visited_at(service)[:1])) if is_own_name else ""
+        is_parent = any(each.endswith(f".{host}") for each in stack.renamed_hosts)
+        usual = DOMAIN if is_parent else "".join(visited_at(service)[:1])
+        return stack.renamed_hosts.get(host, usual) if is_own_name else ""
     if scheme not in SCHEMES and (scheme or not is_for_browsers(name)):
         return ""
     port = int(address["port"] or SCHEMES[scheme][1])
@@ -59,7 +61,10 @@ def host_in_place_of(address: re.Match[str], name: str, service: Service, stack:
     other = stack.published_at(port)
     if other and other.entry.get("routes") and (other.entry["port"], port) in [each[:2] for each in other.published]:
         return public_host(other.entry["routes"][0])
-    return stack.renamed_hosts.get(host, "") if not other or not other.app else ""
+    for routed in (each for each in stack.apps if not other and port in each.local_ports and each.entry.get("routes")):
+        return public_host(routed.entry["routes"][0])
+    is_proxy = not other.app if other else port in (80, 443)
+    return stack.renamed_hosts.get(host, "") if is_proxy else ""
 
 
 def with_public_hosts(name: str, value: str, service: Service, stack: Stack) -> str:
@@ -110,6 +115,15 @@ def names_machine(name: str, value: str) -> bool:
     return False
 
 
+def advice_for(value: str, service: Service, stack: Stack) -> str:
+    for other in published_in(value, service, stack).values():
+        if not other.entry.get("routes"):
+            option = f", or import with --to-platform {other.name}" if other.product == "minio" else ""
+            route = f'`port` and `routes: [{{host: "{own_host(other)}"}}]`'
+            return f"For browsers, {other.app} needs {route}, and this then takes https://{own_host(other)}{option}."
+    return f"Browsers need a public name, such as {DOMAIN}. In a container, localhost is that container."
+
+
 def public_value(name: str, value: str, service: Service, stack: Stack, label: str = "") -> str:
     """A Template if it is rewritten. A secret stays as it is. ``label`` is what the notes call the variable."""
     label = label or name
@@ -122,31 +136,28 @@ def public_value(name: str, value: str, service: Service, stack: Stack, label: s
     if new != value:
         service.remark(f"{label} named this machine, and is now: {new}")
     if names_machine(name, new):
-        advice = f"Browsers need a public name, such as {DOMAIN}. In a container, localhost is that container."
-        service.note(f"{label} still names this machine. {advice}")
+        # A list of origins that has the site's name does its work. A database gets its clients' env file.
+        is_harmless = (new != value and re.search("(?i)CORS|ORIGIN", name)) or recipes.recipe_of(service)
+        say = service.remark if is_harmless else service.note
+        say(f"{label} still names this machine. {advice_for(new, service, stack)}")
     return value if new == value else Template(new)
 
 
-def published_ports_in(text: str, service: Service, stack: Stack) -> list[str]:
+def published_in(text: str, service: Service, stack: Stack) -> dict[str, Service]:
     """Only a URL with another application's published port is surely an address of the host."""
-    found = []
+    found = {}
     for address in ADDRESS.finditer(text):
         other = stack.published_at(int(address["port"])) if address["port"] and address["scheme"] else None
         if other and other is not service and other.app and int(address["port"]) != service.entry.get("port"):
-            found.append(f"{address['host']}:{address['port']}")
+            found[f"{address['host']}:{address['port']}"] = other
     return found
 
 
-def note_texts(service: Service, stack: Stack, target: Target) -> None:
+def note_texts(service: Service, stack: Stack, _target: Target) -> None:
     """Commands, files and source code are never rewritten."""
-    texts, context = dict(service.texts), builds.context_of(service, target.root)
-    if context:
-        for file, text in stack.source_lines.get(context, {}).items():
-            texts[str(file.relative_to(context))] = text
     places: dict[str, list[str]] = {}
-    for place, text in texts.items():
-        for address in dict.fromkeys(published_ports_in(text, service, stack)):
+    for place, text in (service.texts | service.code).items():
+        for address in published_in(text, service, stack):
             places.setdefault(address, []).append(place)
     for address, found in places.items():
-        named = ", ".join(found[:MOST_NAMED]) + (" and more" if found[MOST_NAMED:] else "")
-        service.note(f"{address} is not rewritten in {named}. Change it there, unless a variable overrides it.")
+        service.note(f"{address} is not rewritten in {named(found)}. Change it there, unless a variable overrides it.")

@@ -16,13 +16,19 @@ from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
 from corrente.text import printable
 
+Route = dict[str, t.Any]
+
 
 class Remark(str):
     """A note that needs no person. Only the report has it."""
 
 
-class Predicted(str):
-    """A note on an image that follows from its Dockerfile. A look at the built image replaces it."""
+class WayIn(str):
+    """A note on a port, a host name or a folder that visitors no longer reach. These come first."""
+
+
+class Urgent(str):
+    """A note without which the deployment fails, or data is lost. These come next."""
 
 
 @dataclasses.dataclass
@@ -31,7 +37,8 @@ class Stage:
 
     directory: str = "/"
     files: dict[str, str] = dataclasses.field(default_factory=dict)
-    volumes: list[str] = dataclasses.field(default_factory=list)
+    # The files of the context that any stage copies.
+    sources: set[str] = dataclasses.field(default_factory=set)
 
 
 class Port(t.NamedTuple):
@@ -40,6 +47,13 @@ class Port(t.NamedTuple):
     number: int
     outer: int = 0
     public: bool = False
+
+
+class Mount(t.NamedTuple):
+    kind: str
+    source: str
+    path: str
+    read_only: bool = False
 
 
 class Call(t.NamedTuple):
@@ -59,28 +73,33 @@ class Service:
     ``base`` is its image, or the one that it is built from. ``obstacle`` is why no data service can replace it.
     ``called`` has the calls of others to it, and ``is_needed`` says that an application calls it or depends on it.
     ``lines`` has the line of each of its keys, and of each text below a key. ``texts`` has its commands and files.
-    ``proxied`` has the sites, with their ports, that a proxy which is left out has passed to it.
+    ``sites`` are the routes by which a proxy has led to it, and ``logins_before`` their middlewares, by host.
     """
 
     name: str
     rest: dict[str, t.Any]
-    position: int = 0
     image: str = ""
     base: str = ""
     instructions: list[tuple[str, str]] = dataclasses.field(default_factory=list)
     dockerfile: str = ""
     lines: dict[str, int] = dataclasses.field(default_factory=dict)
     texts: dict[str, str] = dataclasses.field(default_factory=dict)
-    proxied: list[tuple[str, int]] = dataclasses.field(default_factory=list)
-    is_addressed: bool = False
+    sites: list[Route] = dataclasses.field(default_factory=list)
+    logins_before: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The lines of its source code that name a host or create a database, by file.
+    code: dict[str, str] = dataclasses.field(default_factory=dict)
+    is_off: bool = False
     is_client: bool = False
     is_needed: bool = False
     obstacle: str = ""
     published: list[Port] = dataclasses.field(default_factory=list)
+    mounts: list[Mount] = dataclasses.field(default_factory=list)
     after: list[Service] = dataclasses.field(default_factory=list)
     buckets: list[str] = dataclasses.field(default_factory=list)
     rewritten: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The users and the numbered databases that its clients name.
     logins: set[str] = dataclasses.field(default_factory=set)
+    numbers: set[str] = dataclasses.field(default_factory=set)
     calls: list[Call] = dataclasses.field(default_factory=list)
     called: list[tuple[Service, Call]] = dataclasses.field(default_factory=list)
     environment: dict[str, str] = dataclasses.field(default_factory=dict)
@@ -90,17 +109,14 @@ class Service:
     app: str = ""
     used: dict[str, Service] = dataclasses.field(default_factory=dict)
     entry: dict[str, t.Any] = dataclasses.field(default_factory=dict)
-    notes: list[str] = dataclasses.field(default_factory=list)
-    noted: set[str] = dataclasses.field(default_factory=set)
+    notes: dict[str, None] = dataclasses.field(default_factory=dict)
     # The ports that it publishes in an override file which is not imported.
     local_ports: list[int] = dataclasses.field(default_factory=list)
     # The keys that the file gives it, and its variables without a value.
     keys: tuple[str, ...] = ()
     unset: list[str] = dataclasses.field(default_factory=list)
-    # The file that has the value of each variable. One from the shell has none.
-    origins: dict[str, pathlib.Path | None] = dataclasses.field(default_factory=dict)
-    # The variables of the .env beside its code.
-    own_settings: dict[str, str] = dataclasses.field(default_factory=dict)
+    # Its secrets whose values are not imported.
+    withheld: list[str] = dataclasses.field(default_factory=list)
     # The mounts of its code, and the paths of all mounts whose files its image has to bring.
     source_mounts: list[SourceMount] = dataclasses.field(default_factory=list)
     from_image: set[str] = dataclasses.field(default_factory=set)
@@ -138,12 +154,12 @@ class Service:
         return Failure(printable(f"{place} {cause}."), advice)
 
     def hinder(self, obstacle: str) -> None:
+        """Keeps a server as a service of its own. The note is seen only if --to-platform overrides that."""
         self.obstacle = self.obstacle or obstacle
+        self.note(Urgent(f"The platform's {self.kind} replaces it, although {obstacle}."))
 
     def note(self, text: str) -> None:
-        if text not in self.noted:
-            self.noted.add(text)
-            self.notes.append(text)
+        self.notes.setdefault(text)
 
     def remark(self, text: str) -> None:
         self.note(Remark(text))
@@ -163,21 +179,13 @@ class Stack:
     opened: set[int] = dataclasses.field(default_factory=set)
     # The name of each volume by its source.
     volumes: dict[str, str] = dataclasses.field(default_factory=dict)
-    # By a directory of the host, the applications that may write to it, each with its path.
-    writable_binds: dict[pathlib.Path, list[tuple[Service, str]]] = dataclasses.field(default_factory=dict)
     # The service that answers to each host name. Of several, that is the first in the file.
     hosts: dict[str, Service] = dataclasses.field(default_factory=dict)
     # The public host that takes the place of each name of the developer's machine in a route.
     renamed_hosts: dict[str, str] = dataclasses.field(default_factory=dict)
-    # The lines of source code that name a service or this machine, by the directory of a build and by file.
-    source_lines: dict[pathlib.Path, dict[pathlib.Path, str]] = dataclasses.field(default_factory=dict)
-    # The settings that the source code fixes, by the directory of a build.
-    fixed_settings: dict[pathlib.Path, list[str]] = dataclasses.field(default_factory=dict)
-    # What each build's Dockerfile tells of its image, and whether each mounted directory has code.
-    images: dict[str, Stage] = dataclasses.field(default_factory=dict)
-    code: dict[pathlib.Path, bool] = dataclasses.field(default_factory=dict)
-    # The files that were merged into the first.
+    # The files that were merged into the first, and those that have its variables.
     later: tuple[pathlib.Path, ...] = ()
+    env_files: set[pathlib.Path] = dataclasses.field(default_factory=set)
     # The keys at the top of the file, the variables of its .env, and those that ${NAME} has used.
     keys: tuple[str, ...] = ()
     defined: tuple[str, ...] = ()
@@ -190,14 +198,9 @@ class Stack:
         return self.file.parent
 
     def add(self, service: Service) -> None:
-        service.position = len(self.services)
         self.services.append(service)
         for name in service.host_names:
             self.hosts.setdefault(name, service)
-
-    def add_host_name(self, name: str, service: Service) -> None:
-        service.host_names.add(name)
-        self.hosts[name] = min(self.hosts.get(name, service), service, key=lambda each: each.position)
 
     @property
     def apps(self) -> list[Service]:
@@ -209,10 +212,6 @@ class Stack:
     def published_at(self, port: int) -> Service | None:
         return next((each for each in self.services if port in [own.outer for own in each.published]), None)
 
-    def calls_to(self, service: Service) -> list[Call]:
-        """In the order of the callers in the file."""
-        return [call for caller, call in sorted(service.called, key=lambda each: each[0].position) if caller.app]
-
     def is_secret(self, name: str, value: str) -> bool:
         return variables.looks_secret(name, value) or self.secret_values.occur_in(value)
 
@@ -222,6 +221,7 @@ class Target:
     """The inventory. ``offered`` are its data services, and ``at_root`` is the application that has the route /.
 
     ``edge_ports`` are taken on the hosts of the edge, and ``exposed`` asks a registry for the ports of an image.
+    ``versions`` are those that the inventory sets, and ``command`` words a command of corrente for it.
     """
 
     root: pathlib.Path
@@ -231,6 +231,10 @@ class Target:
     at_root: str = ""
     edge_ports: t.Collection[int] = ()
     exposed: t.Callable[[str], t.Sequence[int]] | None = None
+    domain: str = "<domain>"
+    host_count: int = 1
+    versions: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
+    command: t.Callable[[str], str] = "`corrente {}`".format
 
 
 class Choices(t.NamedTuple):

@@ -15,7 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mou
 from corrente.compose import links, stores
 from corrente.compose.builds import CODE, context_of, has_code
 from corrente.compose.container import declaration, declared_text
-from corrente.compose.model import Service, Stack, Target, is_true, listed
+from corrente.compose.model import Mount, Service, Stack, Target, is_true, listed
 from corrente.errors import Failure
 from corrente.user_text import read_text
 from corrente.variables import Secret
@@ -37,13 +37,6 @@ DEPENDENCIES = re.compile(
 SETTINGS_FILES = {".conf", ".ini", ".sh", ".sql", *CODE}
 MOST_FILES = 20
 SECRETS = "/run/secrets/"
-
-
-class Mount(t.NamedTuple):
-    kind: str
-    source: str
-    path: str
-    read_only: bool = False
 
 
 def mount_of(given: t.Any, service: Service) -> Mount:
@@ -90,8 +83,6 @@ def choose_owners(stack: Stack) -> None:
             owner.entry.update({"allow_root": True} if "allow_root" in user.entry else {})
     for service in stack.apps:
         for name, options in service.entry.get("volumes", {}).items():
-            if "from" not in options:
-                service.remark(f"{options['path']} is the new volume {name}. Its present files are not copied into it.")
             service.entry["volumes"][name] = options if len(options) > 1 else options["path"]
 
 
@@ -118,9 +109,7 @@ def is_source_code(source: pathlib.Path, service: Service, stack: Stack, target:
         return True
     if not source.is_dir():
         return bool(context and source.is_relative_to(context) and MANIFEST.fullmatch(source.name))
-    if source not in stack.code:
-        stack.code[source] = has_code(source) and not git(str(source.parent), "check-ignore", "--", source.name)
-    return stack.code[source]
+    return has_code(source) and not git(str(source.parent), "check-ignore", "--", source.name)
 
 
 def fits_files(mount: Mount, source: pathlib.Path, service: Service, stack: Stack) -> bool:
@@ -133,20 +122,15 @@ def fits_files(mount: Mount, source: pathlib.Path, service: Service, stack: Stac
 
 def is_written(source: pathlib.Path, stack: Stack, target: Target) -> bool:
     """Whether an application has the directory as a place for its data."""
-    for service, path in stack.writable_binds.get(source, ()):
-        # A missing directory has no settings to read.
-        is_only_read = ONLY_READ.match(path) and (source.exists() or not SETTINGS.match(path))
-        if not is_only_read and not is_source_code(source, service, stack, target):
-            return True
+    for service in stack.apps:
+        for kind, given, path, read_only in service.mounts:
+            if kind != "bind" or read_only or (stack.directory / given).resolve() != source:
+                continue
+            # A missing directory has no settings to read.
+            is_only_read = ONLY_READ.match(path) and (source.exists() or not SETTINGS.match(path))
+            if not is_only_read and not is_source_code(source, service, stack, target):
+                return True
     return False
-
-
-def find_writable_binds(service: Service, stack: Stack, _target: Target) -> None:
-    for given in listed(service.rest.get("volumes")):
-        mount = mount_of(given, service)
-        if mount.kind == "bind" and not mount.read_only:
-            source = (stack.directory / mount.source).resolve()
-            stack.writable_binds.setdefault(source, []).append((service, mount.path))
 
 
 def add_directory(mount: Mount, source: pathlib.Path, service: Service, stack: Stack, target: Target) -> None:
@@ -204,8 +188,7 @@ def has_dependencies(mount: Mount, service: Service) -> bool:
 
 
 def volumes(service: Service, stack: Stack, target: Target) -> None:
-    mounts = [mount_of(given, service) for given in listed(service.take("volumes"))]
-    mounts += [Mount("tmpfs", "", given.partition(":")[0]) for given in listed(service.take("tmpfs"))]
+    mounts = service.mounts + [Mount("tmpfs", "", given.partition(":")[0]) for given in listed(service.take("tmpfs"))]
     for mount in {os.path.normpath(each.path): each for each in mounts}.values():
         if mount.kind == "tmpfs":
             if mount.path != "/tmp":

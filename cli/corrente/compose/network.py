@@ -3,13 +3,12 @@
 
 from __future__ import annotations
 
-import json
 import re
 import typing as t
 
 from corrente.compose import builds, links, recipes, routes
-from corrente.compose.container import words_of
-from corrente.compose.model import Port, Service, Stack, Target, is_true, listed
+from corrente.compose.container import seconds_of, words_of
+from corrente.compose.model import Port, Service, Stack, Target, WayIn, is_true, listed
 
 USUAL_HTTP = (80, 8080, 8000, 3000, 5000)
 DEBUGGERS, TLS = (2345, 5005, 9003, 9229, 9230), (443, 8443, 9443)
@@ -27,8 +26,12 @@ PRIVATE = re.compile(
 )
 TOOLS = re.compile(r"\b(flower|prisma studio|rq-dashboard|jupyter|storybook)\b")
 LONGEST_RANGE = 32
+# The seconds for a health command: Compose's default, and the platform's limit.
+USUAL_TIMEOUT, LONGEST_TIMEOUT = 30, 120
 # Signs of a health check that fails if the answer has an error's status.
-NEEDS_SUCCESS = re.compile(r"\s-[a-zA-Z]*f|--fail|\b(wget|urlopen|grep|ok|200)\b|status(Code|_code|\s*[=<>!(])")
+NEEDS_SUCCESS = re.compile(
+    r"\s-[a-zA-Z]*f|--fail|\b(wget|urlopen|grep|ok|200)\b|/dev/tcp/|status(Code|_code|\s*[=<>!(])"
+)
 
 
 class Check(t.NamedTuple):
@@ -57,7 +60,9 @@ def ports_in(given: t.Any, service: Service) -> list[Port]:
         address, outer, target = ["", "", *given.rsplit(":", 2)][-3:]
     target = target.lower().removesuffix("/tcp")
     if not target or "/" in target or len(numbers_in(target)) > LONGEST_RANGE:
-        service.note(f"The port {target or '(empty)'} is left out. Accepted is TCP, {LONGEST_RANGE} ports in a range.")
+        # The edge answers HTTPS itself.
+        say = service.remark if target == "443/udp" else lambda text: service.note(WayIn(text))
+        say(f"The port {target or '(empty)'} is left out. Accepted is TCP, {LONGEST_RANGE} ports in a range.")
         return []
     first, is_public = numbers_in(outer)[0], address.strip("[]") in ("", "0.0.0.0", "::")
     return [Port(number, first and first + at, is_public) for at, number in enumerate(numbers_in(target))]
@@ -68,14 +73,10 @@ def ports_of(key: str, service: Service) -> list[Port]:
     for given in listed(service.take(key)):
         try:
             found += ports_in(given, service)
-        except (AttributeError, LookupError, ValueError):
+        except (AttributeError, LookupError, TypeError, ValueError):
             advice = "Accepted are forms such as 8080:80 and 127.0.0.1:8080:80, or a dictionary with `target`."
             raise service.refusal(key, f"has an item of {key} that is no port", advice, str(given)) from None
     return found
-
-
-def read_published(service: Service) -> None:
-    service.published = ports_of("ports", service)
 
 
 def health_test(service: Service) -> list[str]:
@@ -109,90 +110,88 @@ def declared_ports(service: Service, target: Target) -> list[int]:
 
 
 def set_health(service: Service, stack: Stack, check: Check) -> None:
-    entry = service.entry
+    entry, text = service.entry, " ".join([*check.words, check.path])
     if not links.has_ports(service):
         advice = "If it takes requests, add port, and routes or its name to `uses` of its callers."
         service.remark(f"No port is known, so it runs as a worker. {advice}")
         if check.words:
             entry["health_command"] = words_of(check.words, "health_command", service, stack)
+            seconds = seconds_of(service, "healthcheck", "timeout") or USUAL_TIMEOUT
+            entry["health_command_seconds"] = min(seconds, LONGEST_TIMEOUT)
+            if seconds > LONGEST_TIMEOUT:
+                service.note(f"Its health check had {seconds} s, and now has {LONGEST_TIMEOUT} s at most.")
     # curl takes a redirect for a success, and the first page often has one.
-    elif check.port and check.path != "/" and not stack.is_secret("", " ".join([*check.words, check.path])):
+    elif check.port and check.path != "/" and NEEDS_SUCCESS.search(text) and not stack.is_secret("", text):
         entry["health"] = check.path
-        if not NEEDS_SUCCESS.search(" ".join(check.words)):
-            service.note(f"Its health check took any answer, and the platform needs 2xx from {check.path}. Check that.")
         if check.port != (entry.get("port") or entry["ports"][0]):
             entry["health_port"] = check.port
     elif check.words:
         service.remark("The health check is left out: its port must accept connections. The key health takes a path.")
 
 
-def set_routes(service: Service, labels: routes.Labelled) -> None:
+def set_routes(service: Service, stack: Stack, target: Target) -> None:
     """A published service gets empty routes, which `choose_routes` fills."""
-    is_public = any(each.number == service.entry["port"] and each.public for each in service.published)
-    if labels.middlewares and labels.routes:
-        cause = f"It has no route, because its middleware {', '.join(labels.middlewares)} may be a login"
-        service.note(f"{cause}. If not, add routes: {json.dumps(labels.routes)}. Otherwise add `login: true` too.")
-    elif is_tool(service):
-        service.note("It has no route, because everyone could use it. Add one with `login: true`.")
-    elif labels.routes or (is_public and service.is_own):
-        service.entry["routes"] = labels.routes
-    elif is_public:
-        route = f'routes: [{{host: "{service.app.replace("_", "-")}.{routes.DOMAIN}"}}]'
-        service.note(f"It stays private, because it may not be your own application. For visitors, add `{route}`.")
-    elif not service.published:
+    port = service.entry["port"]
+    published = [each for each in service.published if each.number == port]
+    route = f'`routes: [{{host: "{routes.own_host(service)}"}}]`'
+    if not published and not service.sites:
         service.remark("Its port was not published, so it has no route.")
+    elif is_tool(service):
+        advice = f"Add one with `login: true`, or leave it out with --skip {service.name}."
+        service.note(WayIn(f"It has no route, because everyone could use it. {advice}"))
+    elif service.sites:
+        routes.route_sites(service, stack, target)
+    elif not any(each.public for each in published):
+        advice = f"For visitors, add `routes: [/]` or {route}."
+        service.note(WayIn(f"Its port {port} was open only to the host, so it has no route. {advice}"))
+    elif service.is_own:
+        service.entry["routes"] = []
     else:
-        service.note("Its port was not open to everyone, so it has no route. Add routes if visitors need it.")
+        service.note(WayIn(f"It stays private, because it may not be your own application. For visitors, add {route}."))
 
 
 def open_ports(service: Service, stack: Stack, target: Target, closed: t.Container[int]) -> None:
     """The published ports beside the routed one."""
-    private = []
     for number, outer, is_public in service.published:
-        if number == service.entry.get("port"):
-            continue
-        is_taken = outer in (0, 80, 443, *target.edge_ports, *stack.opened)
-        if not is_public or not service.is_own or number in closed or is_taken:
-            private.append(str(number))
-        else:
+        is_taken = outer in (0, 80, 443, *target.edge_ports, *stack.opened) or number == service.entry.get("port")
+        if is_public and service.is_own and number not in closed and not is_taken:
             stack.opened.add(outer)
             service.entry.setdefault("tcp_ports", {})[outer] = number
             service.note(f"The port {number} is open to everyone as {outer}, without TLS. See tcp_ports.")
-    if private:
-        say = service.remark if recipes.recipe_of(service) else service.note
-        advice = "To publish one, add it to tcp_ports, or as the `port` of a route."
-        say(f"Only the applications that use it reach these ports: {', '.join(private)}. {advice}")
 
 
 def ports(service: Service, stack: Stack, target: Target) -> None:
-    entry, check, labels = service.entry, check_of(service), routes.labelled(service)
+    entry, check, routed = service.entry, check_of(service), [site["port"] for site in service.sites if site["port"]]
     stated = [each.number for each in [*service.published, *ports_of("expose", service)]]
     if entry.get("once"):
         service.remark("It runs once for each of its releases, before the applications that wait for it.")
         return
-    recipe, calls = recipes.recipe_of(service), stack.calls_to(service)
-    has_callers = service.is_needed or bool(calls)
+    recipe, calls = recipes.recipe_of(service), [call for caller, call in service.called if caller.app]
+    has_callers = service.is_needed
     # Source code may name a port that a setting overrides.
     called = [call.port for call in calls if call.place], [call.port for call in calls if not call.place]
-    known = list(filter(None, [*labels.ports, *called[0], *stated, *called[1]]))
+    known = list(filter(None, [*routed, *called[0], *stated, *called[1]]))
     # A worker with a command of its own does not listen where its image says.
-    is_server = calls or labels.routes or (has_callers and not entry.keys() & {"command", "entrypoint"})
+    is_server = calls or service.sites or (has_callers and not entry.keys() & {"command", "entrypoint"})
     is_fpm = "fpm" in service.base
     if recipe:
         known = [*(port for port in recipe.ports if port in known or not any(called[0])), *known, *recipe.ports]
     elif not known and is_server:
         known = [check.port] if check.port else [PHP_FPM] if is_fpm else declared_ports(service, target)
     other = {*NOT_HTTP, *(call.port for call in calls if call.scheme not in ("", "http", "ws")), *[PHP_FPM] * is_fpm}
-    proven = [*labels.ports, *(call.port for call in calls if call.scheme in ("http", "ws")), check.port]
+    proven = [*routed, *(call.port for call in calls if call.scheme in ("http", "ws")), check.port]
     public = [each.number for each in service.published if each.public]
     unclear = {call.port for call in calls} - {*proven, *public, *USUAL_HTTP}
     candidates = [port for port in known or [check.port] if port and port not in other | unclear and not recipe]
     candidates.sort(
         key=lambda port: (port not in public, port not in stated, port not in USUAL_HTTP, port not in proven)
     )
-    if main := next(iter([*labels.ports, *candidates]), 0):
+    if main := next(iter([*routed, *candidates]), 0):
         entry["port"] = main
-        set_routes(service, labels)
+        set_routes(service, stack, target)
+    elif service.sites:
+        hosts = ", ".join(dict.fromkeys(site["host"] for site in service.sites))
+        service.note(WayIn(f"It has no route for {hosts}, because no port of HTTP is known. Add `port` and `routes`."))
     # Whole connections suit any protocol.
     is_http = main in proven or main in USUAL_HTTP or not has_callers
     if further := [port for port in dict.fromkeys(known) if port != main or not is_http]:

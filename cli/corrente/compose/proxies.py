@@ -1,24 +1,27 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds proxies that do their own TLS. The edge sends them plain HTTP, which they would redirect for ever."""
+"""Reads the settings of proxies: their host names, and their own TLS, which would redirect the edge for ever."""
 
 from __future__ import annotations
 
 import contextlib
 import re
 
-from corrente.compose import builds
-from corrente.compose.model import Service, Stack, Target, listed
+from corrente.compose import builds, routes
+from corrente.compose.model import Service, Stack, Target, Urgent, WayIn
 from corrente.compose.network import PRIVATE
 from corrente.errors import Failure
 from corrente.user_text import read_text
 
-PROXIES = re.compile(r"(nginx|caddy|httpd|haproxy|openresty|envoy|frankenphp)[\w-]*")
+EDGE = "the edge"
 WEB_SERVERS = re.compile(r"(nginx|caddy|httpd)[\w-]*")
-GETS_CERTIFICATES = re.compile("nginx-proxy-manager|swag|letsencrypt|https-portal|nginx-certbot|caddy-docker-proxy")
 TLS_SETTINGS = re.compile(
     r"\blisten\s[^;\n]*\bssl\b|\b(return\s+30\d|rewrite\s+\S+)\s+['\"]?https://\$(host|server_name|http_host)"
     r"|\bSSLEngine\s+on|\bredirect\s+scheme\s+https|\bbind\s.*\bssl\b"
 )
+SERVER_NAMES = re.compile(r"\b(?:server_name|ServerName|ServerAlias)\s+([^;\n]+)")
+SITE = re.compile(r"(?<![^\s,/])((?:\*\.)?(?:[\w-]+\.)+[a-z]{2,})(?![^\s,:/])")
+# Names that no visitor can have used, with the label before them.
+UNREAL = re.compile(r"(.*?)\.?(example\.com|your-?domain\.\w+|localhost|[\w-]+\.(local|test|lan|internal))")
 OWN_SCHEME = re.compile(r"(?i)X-Forwarded-Proto\s+\$scheme")
 # In a Caddyfile: a variable with its default, and a site that only passes everything to one server.
 CADDY_VARIABLE = re.compile(r"\{\$(\w+)(?::([^}]*))?\}")
@@ -41,12 +44,11 @@ def filled(caddyfile: str, service: Service) -> str:
 
 
 def mounted_caddyfile(service: Service, stack: Stack) -> str:
-    for given in listed(service.rest.get("volumes")):
-        source, path = (given.get("source"), given["target"]) if isinstance(given, dict) else f"{given}:".split(":")[:2]
-        name = {"/etc/caddy/Caddyfile": "", "/etc/caddy": "Caddyfile"}.get(path.rstrip("/"))
-        if source and name is not None:
+    for mount in service.mounts:
+        if mount.source and mount.path.rstrip("/") in ("/etc/caddy", "/etc/caddy/Caddyfile"):
+            file = stack.directory / mount.source
             with contextlib.suppress(Failure):
-                return filled(read_text(stack.directory / source / name), service)
+                return filled(read_text(file / "Caddyfile" if file.is_dir() else file), service)
     return ""
 
 
@@ -76,30 +78,29 @@ def hand_over_routes(service: Service, stack: Stack) -> bool:
             return False
     for site, other, port in sites:
         if other:
-            other.proxied.append((site, port))
-            service.replaced_by = "the edge"
+            other.sites.append({"host": site, "path": "/", "port": port})
+            service.replaced_by = EDGE
             service.remark(f"Left out: the edge has the certificates, and routes {site} to {other.app}.")
     return bool(sites)
 
 
-def caddy_has_tls(caddyfile: str) -> bool:
-    """Caddy turns on HTTPS for each site whose address has a host name, and neither http:// nor the port 80."""
+def caddy_addresses(caddyfile: str) -> list[str]:
     depth = 0
     addresses: list[str] = []
     for line in filter(None, map(str.strip, caddyfile.split("\n"))):
         if not depth and (line.endswith("{") or not addresses):
             addresses += re.findall(r"[^\s,{]+", line)
         depth += line.count("{") - line.count("}")
-    return not all(CADDY_PLAIN.fullmatch(address) for address in addresses)
+    return addresses
 
 
 def settings_of(service: Service, target: Target) -> dict[str, str]:
     """By path, the files that are mounted, and those that a proxy's Dockerfile copies."""
     found = dict(service.texts)
     context = builds.context_of(service, target.root)
-    if context and PROXIES.fullmatch(service.product):
+    if context and builds.PROXIES.fullmatch(service.product):
         copied = " ".join(builds.arguments(service, "COPY", "ADD"))
-        for file, text in builds.sources(context):
+        for file, text in builds.sources(context).items():
             relative = file.relative_to(context)
             if any(re.search(rf"(?<![\w.-]){re.escape(part)}/?\s", copied) for part in relative.parts):
                 found[str(relative)] = text
@@ -108,17 +109,27 @@ def settings_of(service: Service, target: Target) -> dict[str, str]:
 
 def cause_of_tls(service: Service, settings: dict[str, str]) -> str:
     for path, text in settings.items():
-        is_caddyfile = "Caddyfile" in path.rpartition("/")[2]
-        if caddy_has_tls(filled(text, service)) if is_caddyfile else TLS_SETTINGS.search(without_comments(text)):
+        # Caddy turns on HTTPS for each site whose address has a host name, and neither http:// nor the port 80.
+        has_names = "Caddyfile" in path and not all(map(CADDY_PLAIN.fullmatch, caddy_addresses(filled(text, service))))
+        if has_names or TLS_SETTINGS.search(without_comments(text)):
             return f"{path} turns on its own HTTPS"
-    site = re.search(r"reverse-proxy .*--from[ =](\S+)", " ".join(service.entry.get("command", ())))
-    if site and not CADDY_PLAIN.fullmatch(site[1]):
-        return "Its command turns on its own HTTPS"
-    if GETS_CERTIFICATES.fullmatch(service.product):
-        return "Its image gets its own certificates"
     if any(port.number in (443, 8443) or port.outer == 443 for port in service.published):
         return "It publishes a usual port of HTTPS"
     return ""
+
+
+def route_host_names(service: Service, stack: Stack, target: Target) -> None:
+    """Gives a proxy that stays a route for each of its sites."""
+    names = []
+    for path, text in settings_of(service, target).items() if service.entry.get("routes") else ():
+        text = re.sub(r"\$\{(\w+)\}", lambda used: service.environment.get(used[1], ""), filled(text, service))
+        names += caddy_addresses(text) if "Caddyfile" in path else SERVER_NAMES.findall(text)
+    taken = {routes.public_host(route) for each in stack.apps for route in each.entry.get("routes", ())}
+    for host in dict.fromkeys(SITE.findall(" ".join(names).lower())):
+        if not (unreal := UNREAL.fullmatch(host)) and host not in (*taken, target.domain):
+            service.entry["routes"].append({"host": host, "path": "/"})
+        elif unreal and unreal[1] not in ("", "www"):
+            service.note(WayIn(f"Its site {host} has no public name. Give it one in its settings, and in routes."))
 
 
 def note_own_tls(service: Service, _stack: Stack, target: Target) -> None:
@@ -128,7 +139,7 @@ def note_own_tls(service: Service, _stack: Stack, target: Target) -> None:
     if cause := cause_of_tls(service, settings):
         effect = "The edge has the certificates and sends plain HTTP, so a redirect to HTTPS becomes a loop."
         advice = f"Let it serve plain HTTP for the hosts in its routes, or leave it out with --skip {service.name}."
-        service.note(f"{cause}. {effect} {advice}")
+        service.note(Urgent(f"{cause}. {effect} {advice}"))
     for path, text in settings.items():
         if OWN_SCHEME.search(without_comments(text)):
             advice = "Write $http_x_forwarded_proto, or the application takes visitors' requests for plain HTTP."

@@ -26,8 +26,6 @@ MAX_SERVICES = 500
 # The variables of an env file, by its path and whether it has the format raw.
 EnvFiles = t.Callable[[pathlib.Path, bool], dict[str, str]]
 Lines = dict[str, dict[str, int]]
-# The file that has the value of a variable in `environment`.
-Origin = t.Callable[[str], pathlib.Path | None]
 
 
 def texts(value: t.Any) -> t.Any:
@@ -107,20 +105,20 @@ def variables_in(interpolation: Interpolation, path: pathlib.Path, is_raw: bool)
     return mapping([line for line in lines if not line.startswith("#")])
 
 
-def read_env_files(service: Service, directory: pathlib.Path, env_files: EnvFiles, total: Total) -> None:
+def read_env_files(service: Service, stack: Stack, env_files: EnvFiles, total: Total) -> None:
     for item in listed(service.take("env_file")):
         options = item if isinstance(item, dict) else {"path": item}
-        path = directory / options["path"]
+        path = stack.directory / options["path"]
         if not path.exists() and not is_true(options.get("required", "true")):
             service.remark(f"The optional file {options['path']} does not exist.")
         else:
             found = env_files(path, options.get("format") == "raw")
             total.add(found, service.name)
             service.environment.update(found)
-            service.origins.update(dict.fromkeys(found, path))
+            stack.env_files.add(path)
 
 
-def read_environment(service: Service, interpolation: Interpolation, origin_of: Origin) -> None:
+def read_environment(service: Service, interpolation: Interpolation) -> None:
     given = service.take("environment")
     if isinstance(given, list) and not all(isinstance(item, str) for item in given):
         advice = "Write `- NAME=value`, in quotes if it has a colon before a space."
@@ -138,24 +136,6 @@ def read_environment(service: Service, interpolation: Interpolation, origin_of: 
             service.note(f"{shown} has no value, and is left out.{advice}")
         else:
             service.environment[name] = interpolation.values[name] if value is None else value
-            service.origins[name] = origin_of(service.environment[name])
-
-
-def origins(
-    path: pathlib.Path, env_file: pathlib.Path, defined: t.Mapping[str, str], shell: t.Mapping[str, str]
-) -> Origin:
-    """A value is written in the Compose file, unless it is or contains a secret of the shell or of .env."""
-    others = []
-    for file, values in ((None, shell), (env_file, defined)):
-        secrets = SecretValues()
-        for name, value in values.items():
-            secrets.add(value if name != "PWD" and variables.looks_secret(name, value) else "")
-        others.append((file, set(values.values()), secrets))
-
-    def origin_of(value: str) -> pathlib.Path | None:
-        return next((file for file, whole, secrets in others if value in whole or secrets.occur_in(value)), path)
-
-    return origin_of
 
 
 def service_of(name: str, keys: dict[str, t.Any]) -> Service:
@@ -174,7 +154,8 @@ def read_links(service: Service, stack: Stack) -> None:
         name, _colon, alias = link.partition(":")
         service.depends_on.setdefault(name, {})
         if alias and (other := stack.named(name)):
-            stack.add_host_name(alias.lower(), other)
+            other.host_names.add(alias.lower())
+            stack.hosts.setdefault(alias.lower(), other)
 
 
 def secret_values_of(services: list[Service], used: set[tuple[str, str]]) -> SecretValues:
@@ -196,11 +177,15 @@ def services_in(file: pathlib.Path, given: Keys, tags: Tags, lines: Lines, total
     if len(given) > MAX_SERVICES:
         cause = f"{file} has {len(given)} services."
         raise Failure(cause, f"Accepted are at most {MAX_SERVICES}. Import the services in several files.")
+    found = {}
     for name, keys in given.items():
         if not isinstance(keys, dict):
             service = Service(name, {}, lines=lines.get(name, {}))
             raise service.refusal("", "has no keys", "Indent its keys, such as image, deeper than its name.")
-    return extended(given, tags, total)
+        with reading(name, "keys", lines.get(name)):
+            found[name] = extended(name, given, tags)
+            total.add(found[name], name)
+    return found
 
 
 def merge_files(files: t.Sequence[pathlib.Path], interpolation: Interpolation, total: Total) -> tuple[Keys, Lines]:
@@ -248,12 +233,12 @@ def read(
         with reading(name, "keys", lines[name]):
             stack.add(service_of(name, keys))
         stack.services[-1].lines = lines[name]
-    origin_of = origins(path, file, defined, shell)
+    stack.env_files.add(file)
     env_files = functools.cache(functools.partial(variables_in, interpolation))
     for service in stack.services:
         with reading(service.name, "environment or links", service.lines):
-            read_env_files(service, path.parent, env_files, total)
-            read_environment(service, interpolation, origin_of)
+            read_env_files(service, stack, env_files, total)
+            read_environment(service, interpolation)
             read_links(service, stack)
     stack.interpolated = frozenset(name for name, _value in interpolation.used)
     stack.secret_values = secret_values_of(stack.services, interpolation.used)
@@ -263,12 +248,11 @@ def read(
         stack.notes.append(f"{place} ends before its #. Compose takes that comment for the value: quote it to keep it.")
     if inherited := sorted({name for name, _value in interpolation.used if name in shell}):
         stack.notes.append(f"Taken from your shell: {', '.join(inherited)}.")
-    known = (*SECTIONS, "services", "version", "name", "networks")
-    if others := [key for key in document if key not in known and not key.startswith("x-")]:
-        stack.notes.append(f"Not translated: {', '.join(others)}.")
     if isinstance(networks := document.get("networks"), dict):
         for name in (name for name, keys in networks.items() if isinstance(keys, dict) and keys.get("external")):
-            stack.notes.append(f"The network {name} is external. Its other containers can no longer be reached.")
+            # That of a proxy only brought visitors.
+            note = Remark if re.search("traefik|proxy", f"{name} {document['services']}") else str
+            stack.notes.append(note(f"The network {name} is external. Its other containers can no longer be reached."))
     for override in path.parent.glob(f"{path.stem}.override.y*ml"):
         if override.resolve() not in map(pathlib.Path.resolve, later):
             read_local_ports(override, stack)

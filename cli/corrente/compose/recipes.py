@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is known of common servers, and which services are stateful. Pure."""
+"""What is known of common servers, and which services may have two containers at once. Pure."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.singleton import SCHEDULERS
 from corrente.compose import builds
-from corrente.compose.model import Service, Stack, Target
+from corrente.compose.model import Service, Stack, Target, Urgent
 
 
 class Recipe(t.NamedTuple):
@@ -18,27 +18,17 @@ class Recipe(t.NamedTuple):
     ports: tuple[int, ...]
     memory_mib: int = 0
     declares: bool = False
-    # A variable and a path that tell an image of another name.
-    signs: tuple[str, str] = ("", "")
     # The directory of its data, unless it ``declares`` that.
     data: str = ""
 
 
 # examples/ has the first two, which are tested.
-MARIADB = Recipe("mariadb", (3306,), 512, True, ("(MYSQL|MARIADB)_.*PASSWORD.*", "/var/lib/mysql"))
-RABBITMQ = Recipe("rabbitmq", (5672,), 512, True, ("RABBITMQ_DEFAULT_PASS", "/var/lib/rabbitmq"))
-RABBITMQ_CONSOLE = 15672
+RABBITMQ = Recipe("rabbitmq", (5672,), 512, declares=True)
 RECIPES = (
-    MARIADB,
     RABBITMQ,
-    MARIADB._replace(images="mysql(-server)?|percona(-server)?", memory_mib=1024),
-    Recipe(
-        r"(\w+-)?postgres(ql)?|postgis|pgvect(or|o-rs)|timescaledb(-ha)?|paradedb",
-        (5432,),
-        512,
-        True,
-        ("POSTGRES_PASSWORD.*", "/var/lib/postgresql"),
-    ),
+    Recipe("mariadb", (3306,), 512, declares=True),
+    Recipe("mysql(-server)?|percona(-server)?", (3306,), 1024, declares=True),
+    Recipe(r"(\w+-)?postgres(ql)?|postgis|pgvect(or|o-rs)|timescaledb(-ha)?|paradedb", (5432,), 512, declares=True),
     Recipe(r"([\w-]+-)?mongo(db)?(-community-server)?", (27017,), 1024, declares=True),
     Recipe("redis(-stack(-server)?|mod)?|valkey|keydb|dragonfly", (6379,), data="/data"),
     Recipe("neo4j", (7687, 7474), 1024, declares=True),
@@ -56,46 +46,14 @@ RECIPES = (
     Recipe("elasticsearch", (9200,), 2048, data="/usr/share/elasticsearch/data"),
     Recipe("opensearch", (9200,), 2048, data="/usr/share/opensearch/data"),
 )
-SCHEDULER_NAMES = re.compile(r"(?i)(.*[_-]|celery)?(beat|scheduler|cron)([_-].*)?")
-
-
-def has_signs(service: Service, recipe: Recipe) -> bool:
-    """An image that has the application too publishes its port."""
-    variable, path = recipe.signs
-    has_variable = any(re.fullmatch(variable, name) for name in service.environment)
-    has_path = f"'{path}" in str(service.entry.get("volumes")) and not service.depends_on
-    return (
-        has_variable
-        and has_path
-        and all(each.number in (*recipe.ports, RABBITMQ_CONSOLE) for each in service.published)
-    )
 
 
 def recipe_of(service: Service) -> Recipe | None:
     found = [each for each in RECIPES if re.fullmatch(each.images, service.product)]
-    found += [each for each in RECIPES if has_signs(service, each)]
     return found[0] if found and not service.is_client and not service.entry.get("once") else None
 
 
-def keeps_own_data(service: Service, stack: Stack) -> bool:
-    """Another's image that uses no service has its database in its volume. A shared volume holds plain files."""
-    own = {name for name, volume in service.entry.get("volumes", {}).items() if isinstance(volume, str)}
-    if not own or "image" not in service.entry or service.used:
-        return False
-    for other in stack.apps:
-        for name, volume in other.entry.get("volumes", {}).items():
-            if isinstance(volume, dict) and volume.get("from") == service.app and not other.entry.get("once"):
-                own.discard(name)
-    return bool(own)
-
-
-def is_scheduler(service: Service) -> bool:
-    """Returns whether it is a scheduler of which Compose ran one container. Two would start each task twice."""
-    is_known = SCHEDULERS.search(builds.program_of(service)) or SCHEDULER_NAMES.fullmatch(service.name)
-    return bool(is_known) and service.entry.get("replicas", 1) == 1
-
-
-def apply(service: Service, stack: Stack, _target: Target) -> None:
+def apply(service: Service, _stack: Stack, _target: Target) -> None:
     entry, recipe = service.entry, recipe_of(service)
     if recipe and recipe.memory_mib:
         entry.setdefault("memory_mib", recipe.memory_mib)
@@ -104,28 +62,47 @@ def apply(service: Service, stack: Stack, _target: Target) -> None:
         service.put("files", "/etc/rabbitmq/conf.d/05-memory.conf", limit)
     if recipe and recipe.data and "volumes" not in entry:
         service.put("volumes", "data", recipe.data)
-    is_stateful = (recipe.declares or "volumes" in entry) if recipe else keeps_own_data(service, stack)
-    if entry.get("once"):
+
+
+def is_for_visitors(service: Service) -> bool:
+    """Returns whether it has a route, is about to get one, or is behind a web server that has one."""
+    is_published = any(each.number == service.entry.get("port") for each in service.published)
+    callers = [caller for caller, _call in service.called if builds.PROXIES.fullmatch(caller.product)]
+    return (service.is_own and is_published) or any(
+        each.sites or "routes" in each.entry for each in (service, *callers)
+    )
+
+
+def limit_containers(service: Service, stack: Stack, target: Target) -> None:
+    """Compose ran one container. Only what serves visitors and writes to no volume gets a second for a release."""
+    entry, recipe = service.entry, recipe_of(service)
+    if entry.get("once") or entry.get("replicas", 1) > 1:
         return
-    if is_stateful and entry.get("replicas", 1) == 1:
+    volumes = entry.get("volumes", {}).values()
+    writes = any(isinstance(each, str) or "read_only" not in each for each in volumes)
+    writes = writes or bool(builds.arguments(service, "VOLUME"))
+    borrowed = [
+        each for other in stack.apps if "once" not in other.entry for each in other.entry.get("volumes", {}).values()
+    ]
+    is_shared = any(
+        isinstance(each, dict) and (each.get("from") == service.app or each in volumes) for each in borrowed
+    )
+    # Beside a database, a volume holds plain files. They need no pause for a backup, but they need one host.
+    has_data = writes and not is_shared and (not service.used or target.host_count > 1)
+    is_server = entry.keys() & {"port", "ports"}
+    if has_data or (recipe and (writes or recipe.declares)):
         entry["stateful"] = True
         service.remark("It is stateful: one container without failover, which stops for each new release.")
         service.remark("For backups, its host keeps a second copy of each volume that does not have `backup: false`.")
-    elif is_scheduler(service):
-        keep_single(service)
-    elif any(isinstance(volume, str) for volume in entry.get("volumes", {}).values()):
-        service.note("Two releases use a volume during a rollout. If it locks its files, add `stateful: true`.")
-    elif "image" in entry and not service.is_own and any(service.app in other.used for other in stack.apps):
-        cause = "Compose ran one container of it. Now two run during a rollout, and one on each host."
-        service.note(f"{cause} If it keeps any state, add `stateful: true` and a volume.")
-
-
-def keep_single(service: Service) -> None:
-    entry = service.entry
-    if entry.keys() & {"port", "ports"}:
-        entry["strategy"] = "stop_first"
-        cause = "It is a scheduler with a port, so it has `strategy: stop_first`, and two releases never run together."
-        service.note(f"{cause} Each host of its group runs one: on several hosts, give it a group with one host.")
-    else:
+    elif not is_server:
         entry["singleton"] = True
-        service.remark("It is a scheduler, so it has `singleton: true`, and runs once on any number of hosts.")
+        service.remark(
+            "It has `singleton: true`, and runs once on any number of hosts. Remove that if several may run."
+        )
+    elif writes or not is_for_visitors(service) or SCHEDULERS.search(builds.program_of(service)):
+        entry["strategy"] = "stop_first"
+        service.remark("It has `strategy: stop_first`. If two may run at once, remove that for releases without a gap.")
+        if target.host_count > 1:
+            service.note(
+                Urgent("Compose ran one container, and now each host runs one. Give it a group with one host.")
+            )

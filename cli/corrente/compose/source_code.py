@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import contextlib
-import json
 import os
 import pathlib
 import posixpath
@@ -16,17 +15,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.ima
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import SourceMount, named
 from corrente import dotenv
 from corrente.compose import builds, copies, proxies
-from corrente.compose.model import Predicted, Service, Stack, Target
+from corrente.compose.model import Service, Stack, Target, Urgent
 from corrente.errors import Failure
 from corrente.user_text import read_text
 
-# By a list of dependencies: the commands that install them, and the usual one.
-INSTALLERS = {
-    "package.json": (r"\b(npm (i|install|ci|clean-install)|yarn|pnpm|bun|deno)\b", "npm install"),
-    "composer.json": (r"\bcomposer(\.phar)? +(-\S+ +)*(i|install|update)\b", "composer install"),
-    "Gemfile": (r"\bbundle\b(?! exec)", "bundle install"),
-    "requirements.txt": (r"\b(pip3?|uv|poetry|pipenv|pdm|conda)\b", "pip install -r requirements.txt"),
-}
 # What applications write beside their code.
 DATA = re.compile(
     r"(?i)[\w./-]*(?<![^/_-])(uploads?|media(files)?|storage|instance|data)|(?!\w*thumbs)[\w./*-]*\.(sqlite3?|db)"
@@ -36,16 +28,13 @@ BUILDS_FILES = re.compile(r"collectstatic|assets:precompile|\b(npm run|yarn|pnpm
 BUILT_FILES = re.compile(r"static\w*|dist|build|public|assets")
 
 
-def predict(service: Service, stack: Stack, target: Target) -> None:
+def predict(service: Service, _stack: Stack, target: Target) -> None:
     """Sets what the Dockerfile tells of the image."""
-    if not service.dockerfile or not (build := builds.build_of(service)):
-        return
-    if (key := json.dumps(build.inputs(), sort_keys=True)) not in stack.images:
+    if service.dockerfile and (build := builds.build_of(service)):
         try:
-            stack.images[key] = copies.image_of(service.dockerfile, build, str(target.root))
+            service.copied = copies.image_of(service.dockerfile, build, str(target.root))
         except ImageError as error:
             raise service.refusal("build", f"cannot be built: {error}", "Correct it.") from None
-    service.copied = stack.images[key]
 
 
 def note_stock_image(service: Service, target: Target) -> None:
@@ -56,33 +45,20 @@ def note_stock_image(service: Service, target: Target) -> None:
         mounted_files.copy_line(os.path.relpath(each.source, context), each.path) for each in service.source_mounts
     ]
     paths = ", ".join(mount.path for mount in service.source_mounts)
+    cause = f"It needs an image with the code that Compose mounted at {paths}, and {service.image} is not built from"
+    file, build = os.path.normpath(f"{context}/{name}"), f"`build: {{context: {context}, dockerfile: {name}}}`"
     service.note(
-        f"It needs an image with the code that Compose mounted at {paths}, and {service.image} is not built from the "
-        f"project. Write {' and '.join(lines)} into {os.path.normpath(f'{context}/{name}')}, and replace `image` with "
-        f"`build: {{context: {context}, dockerfile: {name}}}`."
+        Urgent(f"{cause} the project. Write {' and '.join(lines)} into {file}, and replace `image` with {build}.")
     )
-
-
-def note_dependencies(mount: SourceMount, source: pathlib.Path, service: Service) -> None:
-    """Under Compose they may have been installed on the developer's machine, into the mounted directory."""
-    commands = " ".join([service.dockerfile, *service.texts.values(), *builds.scripts(service, source)])
-    lists = [name for name in INSTALLERS if (source / name).is_file()]
-    # A project in another language often has a package.json for its assets.
-    for name in [name for name in lists if name != "package.json"] or lists:
-        pattern, usual = INSTALLERS[name]
-        if not re.search(pattern, commands):
-            advice = f"Add `RUN cd {mount.path} && {usual}` to its Dockerfile, after the COPY."
-            service.note(f"Nothing installs the dependencies of {name} in its image. {advice}")
 
 
 def note_env_file(source: pathlib.Path, service: Service, stack: Stack, target: Target) -> None:
     """Laravel and the dotenv libraries read it through the mount."""
-    file, values = source / ".env", {}
+    file, names = source / ".env", []
     with contextlib.suppress(Failure):
-        values = {line.name: line.value or "" for line in dotenv.parse(read_text(file, comments=True), file.name)}
-    service.own_settings.update(values)
+        names = [line.name for line in dotenv.parse(read_text(file, comments=True), file.name)]
     shown = os.path.relpath(file, target.root)
-    if unset := [name for name in values if name not in service.environment and name not in stack.interpolated]:
+    if unset := [name for name in names if name not in service.environment and name not in stack.interpolated]:
         advice = f"Run `corrente env import {shown} --app {service.app}`, and check the addresses in it."
         service.note(f"It could read {shown} through its mount, and now lacks {named(unset)}. {advice}")
 
@@ -99,7 +75,7 @@ def note_data(mount: SourceMount, source: pathlib.Path, service: Service) -> Non
             found += [] if is_below(name, found) else [name]
     if found:
         effect = f"What it writes below {mount.path} is now lost at each release"
-        service.note(f"{effect}, and the project names {named(found)}. Add a volume for each that has its data.")
+        service.note(Urgent(f"{effect}, and the project names {named(found)}. Add a volume for each with its data."))
     else:
         service.remark(f"What it writes below {mount.path} is now lost at each release, unless you add a volume.")
 
@@ -123,11 +99,10 @@ def note_mounts(service: Service, stack: Stack, target: Target) -> None:
     for mount in service.source_mounts:
         if service.copied and (build := builds.build_of(service)):
             for text in mounted_files.lacking(mount, build, str(target.root), service.copied.files):
-                service.note(Predicted(text))
+                service.note(Urgent(text))
         if (source := target.root / mount.source).is_dir():
             note_data(mount, source, service)
             if not proxies.WEB_SERVERS.fullmatch(service.product):
-                note_dependencies(mount, source, service)
                 note_env_file(source, service, stack, target)
 
 
@@ -144,7 +119,7 @@ def note_left_files(name: str, mount: SourceMount, service: Service, target: Tar
 
 def note_volumes(service: Service, _stack: Stack, target: Target) -> None:
     """After the volumes have their owners."""
-    paths = dict.fromkeys(service.copied.volumes if service.copied else (), True)
+    paths = {path: True for text in builds.arguments(service, "VOLUME") for path in copies.words_of(text)}
     for name, volume in service.entry.get("volumes", {}).items():
         if isinstance(volume, str) or "from" not in volume:
             path = volume if isinstance(volume, str) else volume["path"]
@@ -157,4 +132,4 @@ def note_volumes(service: Service, _stack: Stack, target: Target) -> None:
         if not names and builds_files and BUILT_FILES.fullmatch(posixpath.basename(path.rstrip("/"))):
             names = [f"those of `{builds_files[0]}`"]
         if names:
-            service.note(Predicted(mounted_files.hidden_by(path, names, is_declared)))
+            service.note(Urgent(mounted_files.hidden_by(path, names, is_declared)))

@@ -16,16 +16,17 @@ class Kind(t.NamedTuple):
     images: str
     prefixes: str
     values: tuple[str, ...]
+    version: str = ""
 
 
 LOGIN = ("username", "password")
 KINDS = {
     "postgresql": Kind(
-        "postgresql", "postgres(ql)?|postgis|pgvector", "POSTGRES(QL)?|PG", ("host", "port", "database", *LOGIN)
+        "postgresql", "postgres(ql)?|postgis|pgvector", "POSTGRES(QL)?|PG", ("host", "port", "database", *LOGIN), "17"
     ),
-    "mongodb": Kind("mongodb", "mongo(db)?(-community-server)?", "MONGO(DB|_INITDB)?", ("database", *LOGIN)),
-    "redis": Kind("redis", "redis|valkey", "REDIS", ("host", "port", "database", *LOGIN)),
-    "neo4j": Kind("neo4j", "neo4j", "NEO4J", ("database", *LOGIN)),
+    "mongodb": Kind("mongodb", "mongo(db)?(-community-server)?", "MONGO(DB|_INITDB)?", ("database", *LOGIN), "8.0"),
+    "redis": Kind("redis", "redis|valkey", "REDIS", ("host", "port", "database", *LOGIN), "8.2"),
+    "neo4j": Kind("neo4j", "neo4j", "NEO4J", ("database", *LOGIN), "5.26"),
     "s3": Kind("minio", "minio", "MINIO", ("endpoint", "region", *LOGIN)),
 }
 S3_NAMES = {"username": "access_key", "password": "secret_key"}
@@ -74,8 +75,7 @@ def check_name(store: Service, user: Service, name: str, stated: str) -> None:
     is_told = re.search(r"\$\{postgresql\.(\w*url|database)", " ".join(user.rewritten.values()))
     is_client = f"${{{store.kind}." in " ".join(user.rewritten.values())
     if store.kind in NAMES and is_client and name != stated and not (is_told and store.kind == "postgresql"):
-        store.hinder(f"no variable of {user.name} names its database")
-        user.note(f"It may use only the database {name}. If it asks for another, set uses.{store.kind}.database.")
+        store.hinder(f"no variable of {user.name} names its database, which is now {name}")
 
 
 def complete(store: Service, users: t.Sequence[Service], has_twin: bool) -> None:
@@ -96,6 +96,15 @@ def complete(store: Service, users: t.Sequence[Service], has_twin: bool) -> None
             options.update(buckets_of(store, user, users[0]))
 
 
+def note_version(store: Service, version: str) -> None:
+    """Words the step from the image's version to the platform's. Only one to an older version needs a person."""
+    tag = re.search(r":(?:pg)?(\d+)[^/]*$", store.base.partition("@")[0])
+    store.reason = f"{store.base} becomes the platform's {store.kind} {version}".rstrip()
+    if tag and version and int(tag[1]) > int(version.partition(".")[0]):
+        advice = f"Its dumps may not load there. If you need {tag[1]}, import with --replace --keep {store.name}."
+        store.note(f"{store.reason}, which is older. {advice}")
+
+
 def buckets_of(store: Service, user: Service, first: Service) -> dict[str, t.Any]:
     """The options of uses.s3."""
     named = {value for name, value in user.environment.items() if BUCKET_VARIABLE.match(name)}
@@ -103,5 +112,5 @@ def buckets_of(store: Service, user: Service, first: Service) -> dict[str, t.Any
     if buckets:
         user.remark(f"It may use only the buckets in uses.s3.buckets: {', '.join(buckets)}.")
         return {"buckets": buckets}
-    user.note("No variable names a bucket, so it may use all. To limit that, list them, and remove uses.s3.access.")
+    user.remark("No variable names a bucket, so it may use all. To limit that, list them, and remove uses.s3.access.")
     return {"buckets": [f"{first.app.replace('_', '-')}-files"], "access": "all"}

@@ -25,9 +25,10 @@ from corrente.compose import (
     routes,
     source_code,
     stores,
+    ways_in,
 )
-from corrente.compose.accounting import leaves
-from corrente.compose.model import Choices, Remark, Service, Stack, Target, reading
+from corrente.compose.accounting import BECOMES, leaves
+from corrente.compose.model import Choices, Service, Stack, Target, Urgent, reading
 
 Step = t.Callable[[Service, Stack, Target], None]
 # Each runs for all services before the next: a port may be known only from the service that calls it.
@@ -36,14 +37,15 @@ BEFORE_ROUTES: dict[str, Step] = {
     "command or entrypoint": container.command,
     "limits": container.limits,
     "user or capabilities": container.confinement,
-    "volumes": mounts.find_writable_binds,
     "volumes or tmpfs": mounts.volumes,
     "secrets or configs": mounts.secrets_and_configs,
-    "environment or source code": links.collect_all,
     "build": source_code.predict,
+    "environment or source code": links.collect_all,
+    "labels": routes.read_sites,
     "volumes or working_dir": source_code.note_mounts,
 }
 AFTER_ROUTES: dict[str, Step] = {
+    "sites": proxies.route_host_names,
     "environment": environment.environment,
     "build arguments": build_variables.arguments,
     "files": local_addresses.note_texts,
@@ -54,35 +56,18 @@ AFTER_ROUTES: dict[str, Step] = {
     "command or environment": development.note_debugging,
 }
 NOT_NEEDED = re.compile(
-    r"(restart|container_name|networks|logging|pull_policy|cap_drop|healthcheck|x-[^.]*|tty|stdin_open|develop"
+    r"(restart|container_name|networks|logging|pull_policy|cap_drop|healthcheck|x-[^.]*|tty|stdin_open|develop|labels"
     r"|deploy\.restart_policy)(\.|$)"
 )
 # Where the keys of an entry come from.
-COMPOSE_KEYS = {
-    "port": "ports",
-    "tcp_ports": "ports",
-    "env": "environment",
-    "memory_mib": "memory limit",
-    "stop_seconds": "stop_grace_period",
-    "capabilities": "cap_add",
-    "writable": "tmpfs",
-    "health": "healthcheck",
-    "health_command": "healthcheck",
-}
-DEFAULTS = (
-    "Each container has 512 MiB and one CPU at most, unless memory_mib or cpus is set.",
-    "With allow_root an image runs as its own user, as in Compose. Remove it where the image needs no root.",
-)
+COMPOSE_KEYS = {own: key.partition(".")[0] for key, owns in BECOMES.items() for own in owns}
 
 
 def note_rest(service: Service) -> None:
     if service.rest.get("restart") == "no" and not service.entry.get("once"):
         service.note("The platform restarts it when it ends. If it runs once, add `once: true`.")
-    rest = list(leaves(service.rest))
-    if unknown := [key for key in rest if not NOT_NEEDED.match(key)]:
+    if unknown := [key for key in leaves(service.rest) if not NOT_NEEDED.match(key)]:
         service.note(f"Not translated: {', '.join(unknown)}.")
-    if needless := [key for key in rest if NOT_NEEDED.match(key)]:
-        service.remark(f"Left to the platform: {', '.join(needless)}.")
 
 
 def finish_store(store: Service, stack: Stack, target: Target) -> None:
@@ -90,25 +75,15 @@ def finish_store(store: Service, stack: Stack, target: Target) -> None:
     if users:
         stores.complete(store, users, sum(other.kind == store.kind for other in stack.services) > 1)
     else:
-        store.note(f"No application uses it. To use it, add {store.kind} to uses, and ${{{store.kind}.url}} to env.")
-    # The platform's Redis has that name too, and its proxy logs in.
-    is_default = store.kind == "redis" and store.host_names & {"redis"} and "requirepass" not in str(store.rest)
-    if not stack.apps or not (store.is_addressed or is_default):
-        store.hinder("no variable has its address")
-    if len(store.logins) > 1:
-        names = ", ".join(user.app for user in users)
-        store.note(f"The file has several database users. Now each of {names} owns its database. Or use --keep.")
+        store.hinder("no variable of an application has its address")
+    if len(store.logins) > 1 or len(store.numbers) > 1:
+        store.hinder("its clients name several users or numbered databases, and each application gets one")
+    stores.note_version(store, target.versions.get(store.kind, stores.KINDS[store.kind].version))
     if users and store.kind not in target.offered:
         group = stores.KINDS[store.kind].group
-        store.note(
-            f"The inventory lacks it. Before you deploy, add the group {group} to hosts.yml, or use a managed one."
-        )
-    replaced = apoc.variables_of(store)
-    if replaced and apoc.SETTING not in stack.switches:
+        store.note(Urgent(f"The inventory lacks it. Add the group {group} to hosts.yml, or use a managed one."))
+    if apoc.variables_of(store) and apoc.SETTING not in stack.switches:
         stack.switches.append(apoc.SETTING)
-    variables = [name for name in store.environment if name not in replaced]
-    rest = ", ".join([f"the version of {store.base}", *variables, *store.rest])
-    store.remark(f"Its data and initialisation scripts are not copied. Not translated: {rest}.")
 
 
 def check(service: Service) -> None:
@@ -129,9 +104,6 @@ def run(steps: t.Mapping[str, Step], stack: Stack, target: Target) -> None:
 
 
 def attempt(stack: Stack, target: Target, choices: Choices) -> None:
-    for service in stack.services:
-        with reading(service.name, "ports", service.lines):
-            network.read_published(service)
     kinds.classify(stack, target, choices)
     run(BEFORE_ROUTES, stack, target)
     exposure.choose_own(stack)
@@ -139,13 +111,11 @@ def attempt(stack: Stack, target: Target, choices: Choices) -> None:
     mounts.choose_owners(stack)
     routes.choose_routes(stack, target)
     run(AFTER_ROUTES, stack, target)
-    servers = [each for each in stack.apps if recipes.recipe_of(each) or each.obstacle]
-    links.connect_unnamed(servers, stack)
-    links.connect_siblings(stack)
-    links.connect_unused(servers, stack)
+    links.connect_unnamed(stack)
     links.set_orders(stack)
-    run({"volumes or command": recipes.apply}, stack, target)
-    development.note_keys(stack, target)
+    run({"volumes": recipes.apply, "command": recipes.limit_containers}, stack, target)
+    development.withhold_keys(stack, target)
+    ways_in.note_all(stack, target)
     for store in stack.services:
         if store.kind:
             finish_store(store, stack, target)
@@ -167,5 +137,4 @@ def translate(original: Stack, target: Target, choices: Choices) -> Stack:
         service.entry = {key: service.entry[key] for key in spec.KEYS if key in service.entry}
         note_rest(service)
         check(service)
-    stack.notes += map(Remark, DEFAULTS)
     return stack

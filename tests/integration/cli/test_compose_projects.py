@@ -31,7 +31,7 @@ def test_init_offers_the_import(tmp_path):
     assert list(apps) == ["site"] and apps["site"]["routes"] == ["/"] and "postgresql" in apps["site"]["uses"]
 
 
-def test_without_docker_the_dockerfile_tells_and_the_first_build_has_to_check(tmp_path):
+def test_the_dockerfile_tells_and_the_first_build_has_to_check(tmp_path):
     machine = Machine(tmp_path, environment={"DOCKER_HOST": f"unix://{tmp_path}/no-docker.sock"})
     shutil.copytree(REPOSITORY / "tests/standins/compose_cases/code-only-in-mount", machine.project, dirs_exist_ok=True)
     write_files(tmp_path, {"bin/ssh": "#!/bin/sh\nexit 255\n"})
@@ -39,7 +39,6 @@ def test_without_docker_the_dockerfile_tells_and_the_first_build_has_to_check(tm
     write_files(tmp_path, {"answers.yml": {**answers, "backup_url": "", "lock_images": False}})
     shown = machine.succeed(CORRENTE, "init", f"--answers={tmp_path}/answers.yml", "--compose=compose.yaml")
     assert "1. agenda: The image lacks the code: public, which" in shown and "Add `COPY . /srv/agenda`" in shown
-    assert "Its image was not checked, because this machine has no running Docker" in shown
     inventory = machine.project / "inventories/prod"
     assert "by the image's files: `volumes /srv/agenda`" in (inventory / "import-compose.md").read_text()
     assert yaml.safe_load((inventory / ".unchecked-mounts.json").read_text())["agenda"][0]["path"] == "/srv/agenda"
@@ -55,3 +54,19 @@ def test_apoc_is_turned_on_in_the_inventory(tmp_path):
     settings = machine.project / "inventories/prod/group_vars/all/main.yml"
     assert yaml.safe_load(settings.read_text())["neo4j_apoc"] is True and "`neo4j_apoc: true` gives it APOC" in shown
     assert "main.yml" not in machine.succeed(CORRENTE, "import", "compose", "compose.yaml", "--replace")
+
+
+def test_init_merges_files_and_a_deployment_waits_for_the_withheld_secrets(tmp_path):
+    machine, cases = Machine(tmp_path), REPOSITORY / "tests/standins/compose_cases"
+    shutil.copytree(cases / "redirect-on-other-router", machine.project, dirs_exist_ok=True)
+    more = "services: {orders: {build: !reset null, image: 'team/orders:$TAG'}, db: {image: postgres}}"
+    write_files(machine.project, {"prod.yaml": more, "prod.env": "TAG=7"})
+    answers = {"hosts": "192.0.2.5", "domain": "shop.example.org", "operations_networks": "192.0.2.99"}
+    write_files(tmp_path, {"bin/ssh": "#!/bin/sh\nexit 255\n", "answers.yml": {**answers, "lock_images": False}})
+    options = ["--compose=compose.yaml", "--compose=prod.yaml", "--env-file=prod.env", "--skip=db"]
+    shown = machine.succeed(CORRENTE, "init", f"--answers={tmp_path}/answers.yml", *options)
+    apps = yaml.safe_load((machine.project / "inventories/prod/group_vars/all/apps.yml").read_text())["platform_apps"]
+    assert list(apps) == ["orders"] and apps["orders"]["image"] == "team/orders:7"
+    assert "api.shop.example.org" in shown
+    status, refusal = machine.run(CORRENTE, "deploy")
+    assert status and "Run `corrente secrets set SIGNING_KEY --app orders`" in " ".join(refusal.split()), refusal

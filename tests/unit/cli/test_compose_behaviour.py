@@ -39,7 +39,7 @@ def imported(folder, text, at_root="", **choices):
     write_files(folder, {**FILES, "compose.yaml": text})
     target = Target(folder, "app", stores.KINDS, ["app"], at_root)
     stack = translation.translate(reader.read(folder / "compose.yaml", None, {}), target, Choices(**choices))
-    notes = [f"{service.name}: {note}" for service in stack.services for note in service.notes]
+    notes = [f"{service.name}: {note}" for service in stack.services for note in (*service.notes, service.reason)]
     return {service.app: service.entry for service in stack.apps}, "\n".join([*notes, *stack.notes])
 
 
@@ -106,8 +106,8 @@ def test_a_variable_that_stays_is_not_said_to_be_rewritten(tmp_path, name, value
 
 # The services, values of the entries, and a part of the notes. After a ! it is one that they do not have.
 CASES = {
-    "debugpy": (["a: {image: x, ports: ['8000:8000', '5678:5678']}"], {"a.tcp_ports": None}, "these ports: 5678"),
-    "n8n on debugpy's port": (["a: {image: n8nio/n8n, ports: ['5678:5678']}"], {"a.routes": ["/"]}, "!these ports"),
+    "debugpy": (["a: {image: x, ports: ['8000:8000', '5678:5678']}"], {"a.tcp_ports": None}, "leads to its port 5678"),
+    "n8n on debugpy's port": (["a: {image: n8nio/n8n, ports: ['5678:5678']}"], {"a.routes": ["/"]}, "!leads to its port"),
     "CouchDB": (["a: {image: couchdb, ports: ['5984:5984']}"], {"a.routes": None}, "everyone could use it"),
     "a secret in a health check": (
         [
@@ -145,7 +145,7 @@ CASES = {
     "a directory that another writes": (
         ["a: {image: x, volumes: ['./data:/data']}", "web: {image: nginx, volumes: ['./data:/usr/share/nginx/a:ro']}"],
         {"web.volumes.data.from": "a", "web.files": None},
-        "a: /data is the new volume",
+        "!is left out",
     ),
     "a part of a directory that another writes": (
         ["a: {image: x, volumes: ['./data:/data']}", "web: {image: x, volumes: ['./data/public:/srv:ro']}"],
@@ -167,14 +167,14 @@ CASES = {
             "admin.routes": [{"host": f"admin.{DOMAIN}", "path": "/"}],
             "api.routes": [{"host": f"api.{DOMAIN}"}],
         },
-        "Its route named this machine",
+        "in routes: admin.<domain>, api.<domain>.",
     ),
     "a variable with such a route": (
         [routed("admin", "Host(`admin.localhost`)"), "job: {image: x, environment: [LINK=http://admin.localhost/a]}"],
         {"job.env.LINK": f"https://admin.{DOMAIN}/a"},
         "LINK named this machine",
     ),
-    "a route for a private name": ([routed("site", "Host(`shop.test`)")], {}, "which no public DNS has"),
+    "a route for a private name": ([routed("site", "Host(`shop.test`)")], {}, "shop.test. No route has the project's domain"),
     "a variable of the build": (
         ["site: {build: next, ports: ['80:80'], environment: [NEXT_PUBLIC_API=http://localhost:4000]}", API],
         {"site.build.args": {"NEXT_PUBLIC_API": f"https://api.{DOMAIN}"}},
@@ -221,11 +221,11 @@ CASES = {
         "routes a.example.org to web",
     ),
     "a Caddy with a login": (caddy("more"), {"web.routes": None}, "Caddyfile turns on its own HTTPS"),
-    "a Caddy without TLS": (caddy("plain"), {"proxy.routes": ["/"]}, "!HTTPS"),
+    "a Caddy without TLS": (caddy("plain"), {"proxy.routes": ["/", {"host": "a.example.org", "path": "/"}]}, "!HTTPS"),
     "Caddy's command": (
-        ["proxy: {image: caddy, ports: ['80:80'], command: caddy reverse-proxy --from a.example.org --to b:81}"],
+        ["proxy: {image: caddy, ports: ['443:443'], command: caddy reverse-proxy --from a.example.org --to b:81}"],
         {},
-        "Its command turns on its own HTTPS",
+        "a redirect to HTTPS becomes a loop",
     ),
     "a redirect that is built in": (["web: {build: tls, ports: ['80:80']}"], {}, "site.conf turns on its own HTTPS"),
     "TLS in a comment": (["web: {image: nginx, ports: ['80:80'], volumes: ['./sites:/etc/nginx/a']}"], {}, "!HTTPS"),
@@ -243,18 +243,18 @@ CASES = {
             "apart: {image: x, networks: [other]}",
         ],
         {"front.uses": {"core": {}, "live": {}}, "core.uses": {"live": {}}, "apart.uses": None},
-        "core: It cannot be reached by its name from live.",
+        "live: No service names it",
     ),
     "one without a known port": (["live: {image: x}"], {}, "`uses` of its callers"),
     "an image that may select a database of Redis": (
         ["a: {image: x, environment: [REDIS_HOST=store, REDIS_PORT=6379]}", REDIS],
         {"a.env.REDIS_HOST": "store", "a.uses": {"store": {}}},
-        "its image may select any",
+        "a may select any database",
     ),
     "a build that may": (
         ["a: {build: python, environment: [REDIS_HOST=store]}", REDIS],
-        {"store": None},
-        "give it ${redis.database}",
+        {"store.stateful": True},
+        "has no variable for ${redis.database}",
     ),
     "a variable for that database": (
         ["a: {image: x, environment: [REDIS_HOST=store, REDIS_DB=1]}", REDIS],
@@ -283,8 +283,8 @@ CASES = {
     ),
     "a health check that takes any status": (
         ["a: {image: x, expose: [80], healthcheck: {test: curl http://localhost/me}}"],
-        {"a.health": "/me"},
-        "needs 2xx from /me",
+        {"a.health": None},
+        "The health check is left out",
     ),
 }
 

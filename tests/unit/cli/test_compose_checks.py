@@ -72,7 +72,6 @@ CASES = {
         "Set `context: .` and `dockerfile: docker/Dockerfile` in build",
         {"docker/Dockerfile": "FROM python"},
     ),
-    "dependencies from the developer's machine": ([MOUNTED], {}, "composer install", {"web/composer.json": "{}"}),
     "data beside the code": ([MOUNTED], {}, "names db.sqlite3, media.", {"web/.gitignore": "db.sqlite3\n/media/"}),
     "files that a volume lacks": (
         ["web: {build: web, volumes: ['./web/queries:/sql']}"],
@@ -128,19 +127,19 @@ CASES = {
         "localhost:3000 is not rewritten in a.html",
         {"web/a.html": "fetch('http://localhost:3000')"},
     ),
-    "an unknown server": (database("A=http://db:8500", "{image: a/consul}"), {}, "db: Compose ran one container"),
+    "an unknown server": (database("A=http://db:8500", "{image: a/consul}"), {"db.strategy": "stop_first"}, "found nothing"),
     "SQL Server": (["db: {image: mcr.microsoft.com/mssql/server:2022}"], {"db.memory_mib": 2048}, ""),
-    "servers of the same code": (
+    "a server that only one of two with the same code calls": (
         [*redis(""), "sql: {image: mysql}", "job: {build: web, depends_on: [sql]}"],
-        {"web.uses.sql": {}},
-        "job: It has the code of web, but cannot reach db",
+        {"web.uses": {"redis": {"database": "web"}}, "job.uses": {"sql": {}}},
+        "found nothing",
     ),
-    "a worker": (["a: {image: x, command: celery worker}"], {"a.strategy": None, "a.singleton": None}, "!scheduler"),
+    "a worker": (["a: {image: x, command: celery worker}"], {"a.strategy": None, "a.singleton": True}, "found nothing"),
     "one with a scheduler": (["a: {image: x, command: celery worker -B}"], {"a.singleton": True}, "!scheduler"),
     "a scheduler with a port": (
         ["a: {image: x, command: celery beat, ports: ['80:80']}"],
         {"a.strategy": "stop_first", "a.singleton": None},
-        "a group with one host",
+        "found nothing",
     ),
     "private debugging": (["a: {image: x, environment: [DEBUG=1, SECRET_KEY=hush]}"], {}, "has found nothing"),
     "debugging that is off": (["a: {image: x, ports: ['80:80'], environment: [DEBUG=0]}"], {}, "has found nothing"),
@@ -159,15 +158,36 @@ def test_cases(tmp_path, case):
     check(tmp_path, *case)
 
 
+RANDOM = "q8Zr2LmX9vB4nT7kW1sYd3"
+
+
 @pytest.mark.parametrize(
-    ("committed", "note"),
-    [({".env": "KEY=hush"}, "read .env in Git knows"), ({".env.example": "KEY=hush"}, ".env.example"), ({}, "!Git")],
+    ("value", "committed", "is_imported", "note"),
+    [
+        ("hush", ".env", False, "`corrente secrets set KEY --app a --app b`"),
+        ("hush", ".env.example", False, "`corrente secrets set KEY --app a --app b`"),
+        ("hush", "other", True, "found nothing"),
+        ("change-me", "other", False, "`corrente secrets set KEY --app a --app b`"),
+        (RANDOM, ".env", True, "Whoever can read .env in Git knows KEY"),
+    ],
 )
-def test_a_key_is_named_only_if_git_has_it(tmp_path, committed, note):
+def test_a_key_that_can_be_guessed_is_not_imported(tmp_path, value, committed, is_imported, note):
     machine = Machine(tmp_path)
-    write_files(machine.project, {".env.sample": "KEY=other", **committed})
+    write_files(machine.project, {".env.sample": "KEY=other", committed: f"KEY={value}"})
     machine.commit(machine.project)
-    check(machine.project, ["a: {image: x, ports: ['80:80'], environment: [KEY=$KEY]}"], {}, note, {".env": "KEY=hush"})
+    text = "services: {a: {image: x, environment: [KEY=$KEY]}, b: {image: x, env_file: .env}}"
+    given, stack = translated(machine.project, text, {".env": f"KEY={value}"})
+    assert [value in str(each.entry) for each in stack.apps] == [is_imported] * 2
+    assert note in "".join(report.tasks(stack))
+    assert (("a", "$KEY", DROPPED, "") in accounting.account(given, stack)) != is_imported
+
+
+def test_a_private_database_keeps_its_password_and_the_site_does_not_share_it(tmp_path):
+    lines = database(
+        "DB_HOST=db, DB_PASSWORD=changeme, ADMIN_PASSWORD=changeme", "{image: mysql, environment: [MYSQL_PASSWORD=changeme]}"
+    )
+    wanted = {"web.secrets.DB_PASSWORD": "changeme", "db.secrets.MYSQL_PASSWORD": "changeme"}
+    check(tmp_path, lines, wanted, "run `corrente secrets set ADMIN_PASSWORD --app web`.")
 
 
 def test_the_notes_for_a_person_come_first_and_once(tmp_path):

@@ -5,21 +5,22 @@ import pytest
 import yaml
 from plays import REPOSITORY, write_files
 
-from corrente.compose import reader, stores, translation
+from corrente.compose import reader, report, stores, translation
 from corrente.compose.model import Choices, Target
 from corrente.errors import Failure
 from corrente.yaml_splice import value_at
 
 CASES = REPOSITORY / "tests/standins/compose_cases"
 SITE = "site: {image: x, environment: [URL=postgres://a:b@db/a]}\n"
+AT_THE_DOMAIN = [{"host": "{{ platform_domain }}", "path": "/"}]
 
 
 def translated(directory, exposed=None, **choices):
     """The entries, and the notes with the name of their service."""
-    target = Target(directory, "app", stores.KINDS, ["app"], "", [22], exposed)
+    target = Target(directory, "app", stores.KINDS, ["app"], "", [22], exposed, "shop.example.org")
     stack = translation.translate(reader.read(directory / "compose.yaml", None, {}), target, Choices(**choices))
     notes = "\n".join(f"{service.name}: {note}" for service in stack.services for note in service.notes)
-    return {service.app: service.entry for service in stack.apps}, notes
+    return {service.app: service.entry for service in stack.apps}, report.for_terminal(stack) + notes
 
 
 def values(entries, wanted):
@@ -41,6 +42,35 @@ def written(folder, services):
 
 
 EXPECTED = {
+    "browser-url-of-private-store": (
+        {"objects.routes": None},
+        'objects needs `port` and `routes: [{host: "objects.{{ platform_domain }}"}]`, and this then takes https://objects.',
+    ),
+    "further-databases": (
+        {"pg.stateful": True, "club.uses": {"pg": {}}, "club.env.DB_CACHE_NAME": "club_cache"},
+        "DB_QUEUE_NAME of club names a further database",
+    ),
+    "header-middleware-no-route": ({"links.routes": AT_THE_DOMAIN}, "has found nothing"),
+    "health-command-timeout": ({"mailer.health_command_seconds": 20}, "has found nothing"),
+    "kept-proxy-loses-hosts": (
+        {
+            "front.routes": ["/", *({"host": host, "path": "/"} for host in ("www.shop.example.org", "partners.example.net"))],
+            "front.uses": {"shop": {}, "partners": {}},
+            "shop.uses": None,
+        },
+        "1. front: /etc/caddy/Caddyfile turns on its own HTTPS",
+    ),
+    "redirect-on-other-router": (
+        {
+            "orders.routes": [{"host": "api.{{ platform_domain }}", "path": "/"}],
+            "orders.secrets": {
+                name: f"{{{{ vault_orders__{name} | mandatory('Run `corrente secrets set {name} --app orders`') }}}}"
+                for name in ("SIGNING_KEY", "ADMIN_PASSWORD")
+            },
+        },
+        "routes: api.shop.example.org.\n  3. orders: It goes public with settings for development: STAGE.",
+    ),
+    "static-served-by-host": ({"office.routes": None}, "- office: Nothing serves /srv/staticfiles"),
     "build-argument-localhost": ({}, "The build argument PUBLIC_API still names this machine"),
     "built-database": ({"store": None, "site.env.DATABASE_URL": "${postgresql.url}"}, ""),
     "code-mount-on-stock-image": (
@@ -53,7 +83,7 @@ EXPECTED = {
     ),
     "debug-goes-public": (
         {"site.routes": ["/"]},
-        "development: SITE_DEBUG. Change them in env.\nsite: Whoever can read compose.yaml in Git knows SITE_SECRET_KEY",
+        "SITE_SECRET_KEY --app site`.\n  2. site: It goes public with settings for development: SITE_DEBUG.",
     ),
     "dependency-volume": ({"shop.volumes": None, "prices.volumes": None}, "/usr/local/bundle is left out"),
     "dotenv-read-through-mount": ({}, "lacks SHIPPING_REGION. Run `corrente env import .env --app orders`"),
@@ -66,11 +96,11 @@ EXPECTED = {
         {"backend.secrets": None, "pages.build.args": {"VITE_BACKEND": "https://backend.{{ platform_domain }}"}},
         "",
     ),
-    "database-users-merged": ({}, "several database users. Now each of site, reports owns its database"),
+    "database-users-merged": ({"store.stateful": True}, "its clients name several users"),
     "depends-on-without-port": ({"front.order": 1}, "front: It depends on engine, whose port is not known"),
     "env-name-with-digit": ({"site.env.2FA_LABEL": "shop"}, ""),
     "health-own-name": ({"files.port": 7000, "files.health": "/ready"}, ""),
-    "middleware-wrong-reason": ({"site.routes": None}, 'zip may be a login. If not, add routes: [{"host": "shop.'),
+    "middleware-wrong-reason": ({"site.routes": AT_THE_DOMAIN}, "has found nothing"),
     "plain-value-encrypted": ({"site.secrets": None}, "SITE_URL named this machine"),
     "postgis-not-in-image": ({"maps.uses.postgresql.extensions": ["postgis"]}, ""),
     "postgres-with-additions": (

@@ -86,10 +86,7 @@ def generated(chance):
 
 
 def comparable(keys):
-    sources = {
-        target_of("volumes", each): each["source"] if isinstance(each, dict) else each.partition(":")[0]
-        for each in keys.get("volumes") or ()
-    }
+    sources = {target_of("volumes", each): each["source"] if isinstance(each, dict) else each.partition(":")[0] for each in keys.get("volumes") or ()}
     others = [mapping(keys.get("environment")), mapping(keys.get("labels")), set(keys.get("cap_add") or ())]
     return [sources, *others, keys.get("command"), keys.get("user")]
 

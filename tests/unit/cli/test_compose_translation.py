@@ -8,7 +8,7 @@ import subprocess
 import pytest
 from plays import REPOSITORY
 
-from corrente.compose import reader, translation
+from corrente.compose import accounting, reader, report, translation
 from corrente.compose.model import Choices, Target
 from corrente.errors import Failure
 from corrente.variables import looks_secret
@@ -59,22 +59,24 @@ def write(directory, **services):
         ("lists", "indexer.uses", {"postgresql": {"database": "catalog"}, "neo4j": {}}),
     ],
 )
-def test_entries(file, keys, value):
-    entries = {service.app: service.entry for service in translated(FILES / file).apps}
+def test_entries(tmp_path, file, keys, value):
+    # Outside Git, where the passwords are not known to others.
+    entries = {service.app: service.entry for service in translated(shutil.copytree(FILES / file, tmp_path / file)).apps}
     assert value_at(entries, keys.split(".")) == value
 
 
 @pytest.mark.parametrize(
     ("file", "parts"),
     [
-        ("owner", ["ARG REACT_APP_API_URL", "add the group minio", "add redis to uses", "healthcheck.interval"]),
-        ("anchors", ["PIP_TOKEN", "after ? in DATABASE_URL", "numbered database", "below /code is now lost"]),
-        ("long", ["8125/udp", "shm_size", "deploy.resources.reservations.memory", "local.env", "the edge has the routes"]),
-        ("lists", ["ports: 22", "FROM_THE_SHELL", "--profile debug", "A word of command"]),
+        ("owner", ["ARG REACT_APP_API_URL", "Add the group minio", "no variable of an application has its address", "healthcheck.interval"]),
+        ("anchors", ["PIP_TOKEN", "after ? in DATABASE_URL", "below /code is now lost"]),
+        ("long", ["8125/udp", "shm_size", "deploy.resources.reservations.memory", "local.env", "Replaced by the edge"]),
+        ("lists", ["its port 22", "FROM_THE_SHELL", "--profile debug", "A word of command"]),
     ],
 )
 def test_nothing_is_dropped_silently(file, parts):
-    notes = "\n".join(note for service in translated(FILES / file).services for note in service.notes)
+    given, stack = reader.read(FILES / file / "compose.yaml", None, {}), translated(FILES / file)
+    notes = report.for_file(stack, accounting.account(given, stack), file)
     assert [part for part in parts if part not in notes] == []
     assert "hush" not in notes
 
