@@ -9,6 +9,7 @@
 # - `preview_name`: the first label of its host name. `up` and `down` need it.
 # - `preview_app`: the application, if several have `copies.mask`.
 # - `preview_image`: the image to run. Default: the inventory's.
+# - `preview_images`: a dictionary with the images of the application and its frontends, by their names.
 # - `preview_hours`: when it expires. Default: `platform_preview_hours`.
 # - `preview_file`: a file on the controller that gets the list of previews as JSON.
 - name: Check the inventory

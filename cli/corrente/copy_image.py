@@ -33,6 +33,13 @@ class Choice:
     variables: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
 
 
+def variables_of(choices: t.Iterable[Choice]) -> dict[str, t.Any]:
+    """Returns the variables that make a playbook push all these images."""
+    listed = [entry for choice in choices for entry in choice.variables.get("registry_images", ())]
+    once = [entry for at, entry in enumerate(listed) if entry not in listed[:at]]
+    return {"registry_images": once} if once else {}
+
+
 def named(inventory: Inventory, app: str, tag: str | None, image: str | None) -> Choice | None:
     """What --tag or --image asks for."""
     entry = inventory.application(app, "build", "image")
@@ -52,9 +59,9 @@ def named(inventory: Inventory, app: str, tag: str | None, image: str | None) ->
     return Choice(with_tag(entry.get("image", ""), tag))
 
 
-def entry_of(inventory: Inventory, app: str, key: str) -> spec.App:
-    """The application, with ``key`` checked. The playbook reports its other problems."""
-    keys = {*spec.SHAPING, key}
+def entry_of(inventory: Inventory, app: str, key: str, *more: str) -> spec.App:
+    """The application, with ``key`` checked and ``more`` keys read. The playbook reports its other problems."""
+    keys = {*spec.SHAPING, key, *more}
     entry, problems = spec.parse(app, inventory.view().application(app, keys), keys)
     for problem in problems:
         if problem.key.startswith(key):

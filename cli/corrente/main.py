@@ -15,7 +15,7 @@ import typing as t
 
 import click
 
-from corrente import installation, json_failure
+from corrente import app_argument, installation, json_failure
 from corrente.errors import SIGNALLED, Failure, cause_of
 from corrente.project import common_options, find_root
 from corrente.text import inert
@@ -82,6 +82,7 @@ class Verbs(click.Group):
         module = importlib.import_module(f"corrente.commands.{verb.module}")
         command: click.Command = getattr(module, f"{cmd_name.replace('-', '_')}_command")
         json_failure.cover(command)
+        app_argument.cover(command)
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:

@@ -118,10 +118,15 @@ class ActionModule(RolloutAction):
         request = {"do": action, "name": "" if action == "list" else self.option("preview_name", previews.NAME)}
         if action == "up":
             settings = previews.settings_of(self.variables)
-            apps = {name: original.read() for name, original in self.originals.items()}
-            request.update(app=previews.chosen(apps, self.option("preview_app", str)), limit=settings.limit)
+            apps = {name: original.read_for_preview() for name, original in self.originals.items()}
+            wanted = self.option("preview_app", str)
+            app, *frontends = previews.chosen(apps, wanted, self.variables["platform_domain"])
+            images = self.option("preview_images", v.dict_of(v.one_of(app, *frontends), IMAGE), {})
+            if image := self.option("preview_image", IMAGE):
+                images[wanted or app] = image
+            request.update(app=app, frontends=frontends, images=images, limit=settings.limit)
             request.update(hours=self.option("preview_hours", previews.HOURS, settings.hours))
-            request.update(image=self.option("preview_image", IMAGE), host=f"{request['name']}.{settings.domain}")
+            request.update(host=f"{request['name']}.{settings.domain}")
         return request
 
     def do_check(self, of: str) -> Result:
@@ -163,7 +168,8 @@ class ActionModule(RolloutAction):
     def do_preview(self) -> Result:
         request = self.preview_request()
         if request["do"] == "up":
-            request["recipe"] = self.originals[request["app"]].recipe(request["image"], request["host"])
+            frontends = [self.originals[name] for name in request["frontends"]]
+            request["recipe"] = self.originals[request["app"]].preview(request["host"], frontends, request["images"])
         answer = self.ask(**request)
         if not answer.get("failed"):
             self._display.display("\n".join([*previews.table(answer["previews"]), *answer.get("notes", ())]))

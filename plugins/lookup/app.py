@@ -22,6 +22,7 @@ options:
       - V(settings) gives its keys with their defaults, without C(env) and the secrets.
       - V(release) gives C(images), C(from_image) and C(files), the Compose files and secrets by path. The image's tag is resolved to a digest once per run.
       - V(logins) gives the text of the edge's password file for it, and V(preview_logins) that of previews.
+      - V(preview_tokens) gives the value of each user's login cookie for previews.
       - V(record) gives what a member notes about its data and its routes.
       - V(maintenance_token) gives the secret with which a request passes its maintenance page.
       - V(probe_session) gives that key with its password, and the host name of each of its paths.
@@ -29,8 +30,8 @@ options:
       - V(database) gives C(service) and C(hosts) of the database that takes a dump, and V(database_login) its account there, with the password.
       - V(client_certificate) gives the certificate and key with which the tier of that name connects to pods.
     type: str
-    choices: [settings, release, record, logins, preview_logins, maintenance_token, probe_session, account,
-              database, database_login, client_certificate]
+    choices: [settings, release, record, logins, preview_logins, preview_tokens, maintenance_token, probe_session,
+              account, database, database_login, client_certificate]
     default: settings
   service:
     description: The service of V(account), and of V(database) and V(database_login), if the application has several.
@@ -80,6 +81,7 @@ class LookupModule(LookupBase):
             "record": applications.record,
             "logins": applications.logins,
             "preview_logins": lambda name: applications.hashed(name, applications.inventory.value("platform_preview_logins", {})),
+            "preview_tokens": lambda _name: applications.preview_tokens(),
             "maintenance_token": applications.maintenance_token,
             "client_certificate": lambda name: client_certificate.with_key(applications.seeds()[0], name),
             "probe_session": applications.probe_session,

@@ -60,6 +60,11 @@ def socket_of(place: Place, release: str) -> pathlib.Path:
     return place.home / "gateway" / release
 
 
+def frontends_of(recipe: Recipe) -> dict[str, Recipe]:
+    """Returns them by the name of their socket. An application's own name could make its path too long."""
+    return {f"frontend{number}": each for number, each in enumerate(recipe.frontends, 1)}
+
+
 def start_proxy(
     place: Place, name: str, image: str, aliases: t.Iterable[str], ways: t.Collection[Way], more: str = ""
 ) -> None:
@@ -79,7 +84,8 @@ def start_proxy(
 def start(place: Place, recipe: Recipe, stores: t.Mapping[str, Way]) -> None:
     """The application finds each store under its service's name, and this host finds each release at a socket."""
     network = docker("network", "inspect", "--format={{(index .IPAM.Config 0).Subnet}}", place.inner).strip()
-    inbound = [INBOUND.format(name=name, port=recipe.port or 1, network=network) for name in (OLD, NEW)]
+    releases = {OLD: recipe, NEW: recipe, **frontends_of(recipe)}
+    inbound = [INBOUND.format(name=name, port=each.port or 1, network=network) for name, each in releases.items()]
     start_proxy(place, "gateway", recipe.proxy_image, stores, stores.values(), "".join(inbound))
 
 

@@ -95,7 +95,7 @@ def remove_images(record: Json) -> None:
 @contextlib.contextmanager
 def made(settings: Settings, name: str, recipes: t.Sequence[Recipe]) -> t.Iterator[Place]:
     """It replaces a copy of that name. It is removed afterwards, unless it is open."""
-    place, recipes = Place(settings, name), [*recipes, *recipes[0].companions]
+    place, recipes = Place(settings, name), [*recipes, *recipes[0].companions, *recipes[0].frontends]
     with locked(place.lock), concurrent.futures.ThreadPoolExecutor() as pool:
         place.remove()
         try:

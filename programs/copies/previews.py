@@ -8,7 +8,7 @@ import time
 from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
 from ..backup_base.settings import Failure, Json, Settings
-from . import companions, gateway, place, stores
+from . import companions, frontends, gateway, place, stores
 from .recipe import Recipe, running_release, with_requests
 from .release import Release
 from .source import Source
@@ -52,9 +52,13 @@ def up(settings: Settings, recipe: Recipe, name: str, hours: float, limit: int) 
             gateway.open_outgoing(copy, recipe, outgoing)
             if problem := release.start():
                 raise Failure("NO_START", f"The preview {name} was not opened: {recipe.app} {problem}")
-            shown = {"name": name, "app": recipe.app, "image": recipe.image, "url": f"https://{recipe.host}/"}
+            socket = frontends.start(copy, recipe) if recipe.frontends else release.socket
+            # The first is the one to open in a browser.
+            urls = {each.app: f"https://{each.host}/" for each in (*recipe.frontends, recipe)}
+            url = next(iter(urls.values()))
+            shown = {"name": name, "app": recipe.app, "image": recipe.image, "url": url, "urls": urls}
             copy.note(preview={**shown, "backup": source.moment()}, expires=time.time() + hours * 3600)
-            copy.entrance.hardlink_to(release.socket)
+            copy.entrance.hardlink_to(socket)
             return [*recipe.notes, *source.notes]
 
 

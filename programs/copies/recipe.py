@@ -71,6 +71,9 @@ class Recipe:
     names: list[str] = dataclasses.field(default_factory=list)
     companions: list[Recipe] = dataclasses.field(default_factory=list)
     start_seconds: int = 900
+    # The applications that start after it in a preview, and the `image` and `configuration` of their router.
+    frontends: list[Recipe] = dataclasses.field(default_factory=list)
+    router: Json = dataclasses.field(default_factory=dict)
 
     @property
     def all_volumes(self) -> set[str]:
@@ -87,7 +90,8 @@ class Recipe:
 
 def read(given: Json) -> Recipe:
     try:
-        return Recipe(**{**given, "companions": [read(each) for each in given.get("companions", ())]})
+        others = {key: [read(each) for each in given.get(key, ())] for key in ("companions", "frontends")}
+        return Recipe(**{**given, **others})
     except TypeError:
         raise Failure("VERSION", "The backup host has another version. Run playbooks/backup_host.yml.") from None
 

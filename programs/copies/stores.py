@@ -115,6 +115,8 @@ def provide(source: Source, recipe: Recipe, released: float, containers: int) ->
     settings, drivers = source.place.settings, [store["driver"] for store in recipe.stores]
     memory_mib = containers * recipe.memory_mib + sum(DRIVERS[name].memory_mib for name in drivers)
     memory_mib += sum(each.memory_mib for each in recipe.companions)
+    # Most frontends only serve files, and stay far below their limit.
+    memory_mib += sum(min(each.memory_mib, 128) for each in recipe.frontends)
     demand_memory(memory_mib << 20, f"A copy of {recipe.app}")
     for driver in backups_of(settings, recipe):
         source.choose(driver, released)

@@ -11,8 +11,8 @@ import typing as t
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import previews
-from corrente import copy_image, playbooks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import frontends, previews
+from corrente import app_argument, copy_image, playbooks
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
@@ -55,16 +55,16 @@ def preview_command() -> None:
     """
 
 
-def checked_app(inventory: Inventory, app: str | None, options: previews.Values) -> str:
-    """The application of a preview. The playbook has the same checks, but they come after the build."""
-    apps = {name: copy_image.entry_of(inventory, name, "copies") for name in inventory.applications()}
+def checked_apps(inventory: Inventory, app: str | None, options: previews.Values) -> list[str]:
+    """Returns the application of a preview, and its frontends. The playbook's checks come only after the build."""
+    apps = {name: copy_image.entry_of(inventory, name, "copies", *frontends.KEYS) for name in inventory.applications()}
     try:
         settings = previews.settings_of({name: inventory.value(name) for name in SETTINGS})
         previews.option(options, "NAME", previews.NAME)
         previews.option(options, "--hours", previews.HOURS, settings.hours)
-        return previews.chosen(apps, app or "")
+        return previews.chosen(apps, app or "", inventory.value("platform_domain", ""))
     except Problem as problem:
-        raise Failure(str(problem).replace("preview_app", "--app", 1), "Nothing was changed.") from None
+        raise Failure(str(problem).replace("preview_app", "APP", 1), "Nothing was changed.") from None
 
 
 def play(project: Project, action: str, as_json: bool, **variables: t.Any) -> None:
@@ -79,8 +79,8 @@ def play(project: Project, action: str, as_json: bool, **variables: t.Any) -> No
 
 
 @preview_command.command("up")
+@click.argument("app", required=False)
 @click.argument("name")
-@click.option("--app", metavar="APP", help="Needed if several applications have copies.mask.")
 @tag_option
 @image_option
 @click.option("--hours", metavar="N", type=float, help="The time until it expires. Default: platform_preview_hours.")
@@ -91,13 +91,21 @@ def up_command(
 ) -> None:
     """Start a preview, or replace the one of that name.
 
-    The image is the inventory's, or with `build` that of the working tree.
+    APP is needed if several applications have copies.mask. Its frontends join the preview. Each image is the
+    inventory's, or with `build` that of the working tree. --tag and --image choose that of APP.
     """
     inventory = Inventory(project)
-    app = checked_app(inventory, app, {"NAME": name, "--hours": hours})
+    known, is_option = inventory.applications(), click.get_current_context().meta.get(app_argument.OPTION)
+    if app is not None and not is_option and app not in known and name in known:
+        app, name = name, app
+    names = checked_apps(inventory, app, {"NAME": name, "--hours": hours})
+    app = app or names[0]
     with tempfile.TemporaryDirectory(prefix="corrente-preview-") as store:
         choice = copy_image.named(inventory, app, tag, image) or copy_image.built(inventory, app, store)
-        variables = {"preview_name": name, "preview_app": app, "preview_image": choice.image, **choice.variables}
+        others = {other: copy_image.built(inventory, other, store) for other in names if other != app}
+        variables: dict[str, t.Any] = {"preview_name": name, "preview_app": app, "preview_image": choice.image}
+        variables["preview_images"] = {other: each.image for other, each in others.items()}
+        variables.update(copy_image.variables_of([choice, *others.values()]))
         if hours:
             variables["preview_hours"] = hours
         play(project, "up", as_json, **variables)

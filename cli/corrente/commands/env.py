@@ -41,8 +41,8 @@ def env_command() -> None:
 
 
 @env_command.command("import")
+@click.argument("app", required=False)
 @click.argument("file", type=click.File("rb"))
-@click.option("-a", "--app", metavar="APP", help="The application. Default: the only one.")
 @click.option("--all-secret", is_flag=True, help="Encrypt every value, not only those that look secret.")
 @click.option("--dry-run", is_flag=True, help="Show where each variable would go, and change nothing.")
 @pass_project

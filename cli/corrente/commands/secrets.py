@@ -65,6 +65,15 @@ def applications_for(store: Store, names: Names, name: str, apps: tuple[str, ...
     return [application_of(store.inventory, None, OWN_TEMPLATES)]
 
 
+def app_first(
+    project: Project, first: str, apps: tuple[str, ...], rest: list[str]
+) -> tuple[str, tuple[str, ...], list[str]]:
+    """Returns NAME, the applications and the further words. The first word is APP only if there is such an entry."""
+    if rest and first in Inventory(project).applications():
+        return rest[0], (first, *apps), rest[1:]
+    return first, apps, rest
+
+
 def read_value(name: str) -> str:
     if os.isatty(0):
         return str(click.prompt(f"Value of {name}", hide_input=True, confirmation_prompt=True, err=True))
@@ -106,7 +115,7 @@ def secrets_command() -> None:
 
 # Click's own errors would quote a value that was given as an argument.
 @secrets_command.command("set", context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
-@click.argument("name")
+@click.argument("name", metavar="[APP] NAME")
 @app_option
 @pass_project
 def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
@@ -121,7 +130,8 @@ def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
       corrente secrets set SIGNING_KEY < key.pem
       corrente secrets set backup_s3_secret_key
     """
-    if "=" in name or click.get_current_context().args:
+    name, apps, rest = app_first(project, name, apps, click.get_current_context().args)
+    if "=" in name or rest:
         cause = "Only a name and the options in --help are accepted. A value would stay in the shell's history."
         raise Failure(cause, f"Run {project.command('secrets set NAME')}, and type the value or pipe it in.")
     if not (name.isascii() and name.isidentifier()):
@@ -149,8 +159,8 @@ def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     say_next(project, chosen if affected == set(chosen) else [])
 
 
-@secrets_command.command("unset")
-@click.argument("name")
+@secrets_command.command("unset", context_settings={"allow_extra_args": True})
+@click.argument("name", metavar="[APP] NAME")
 @app_option
 @pass_project
 def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
@@ -159,6 +169,9 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     \b
       corrente secrets unset OLD_TOKEN --app shop
     """
+    name, apps, rest = app_first(project, name, apps, click.get_current_context().args)
+    if rest:
+        raise click.UsageError("Accepted is one name, after the name of an application.")
     listing = f"Run {project.command('secrets list')}."
     with opened(project) as store:
         names = names_of(store)
@@ -185,10 +198,10 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
 
 
 @secrets_command.command("list")
-@click.option("-a", "--app", metavar="APP", help="Show the names under which this application gets its secrets.")
+@click.argument("app", required=False)
 @pass_project
 def list_command(project: Project, app: str | None) -> None:
-    """List the names of the secrets, and what uses each.
+    """List the names of the secrets, and what uses each. With APP, the names under which it gets them.
 
     \b
       corrente secrets list

@@ -45,6 +45,7 @@ COPIES = v.record(
     outgoing=(v.list_of(destination), []),
     outgoing_unmasked=(v.list_of(destination), []),
     mask=(mask, None),
+    frontends=(v.list_of(v.text), None),
     drill=(v.boolean, None),
 )
 

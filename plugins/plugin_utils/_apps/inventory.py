@@ -213,6 +213,13 @@ class Applications:
             lines.append(f"{user}:{{SSHA}}{base64.b64encode(digest + salt).decode()}\n")
         return "".join(lines)
 
+    def preview_tokens(self) -> dict[str, str]:
+        """Returns the login cookie of each user of previews. A new password ends the old cookie."""
+        seed, found = self.inventory.value("platform_app_secret", "").encode(), {}
+        for user, password in sorted(self.inventory.value("platform_preview_logins", {}).items()):
+            found[user] = hmac.digest(seed, f"preview cookie/{user}/{password}".encode(), "sha256").hex()[:40]
+        return found
+
     def dry_run_source(self, reference: str, access: image.Access) -> str:
         """A dry run neither creates nor fills the platform's registry, so an image may only be at its source."""
         parsed, hosts = image.image_of(reference), self.inventory.groups.get("registry")

@@ -20,7 +20,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import companions, logins, recipe
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import (
+    companions,
+    frontends,
+    logins,
+    recipe,
+    router,
+)
 
 LAUNCHER = pathlib.Path(APP_ROLE, "templates/release/config/launch.sh")
 # Nothing could take the spans of a copy.
@@ -46,6 +52,11 @@ class Original:
 
     def read(self) -> spec.App:
         return self.applications.read(self.name, {*spec.SHAPING, "copies", "secrets"})
+
+    def read_for_preview(self) -> spec.App:
+        """Returns it with the keys that show its frontends. Validation has reported their problems."""
+        keys = {*spec.SHAPING, *frontends.KEYS}
+        return spec.parse(self.name, self.applications.inventory.application(self.name, keys), keys)[0]
 
     def vault(self) -> dict[str, str]:
         inventory, found = self.applications.inventory, {}
@@ -87,14 +98,32 @@ class Original:
         site = recipe.Site(value("platform_root", ""), proxy_image, launcher, self.vault(), self.ports())
         return dataclasses.replace(site, start_seconds=int(float(value("rollout_start_deadline", site.start_seconds))))
 
-    def recipe(self, image: str = "", host_name: str = "") -> dict[str, t.Any]:
+    def recipe(self, image: str = "", host_name: str = "", joining: t.Collection[str] = ()) -> dict[str, t.Any]:
+        """``joining`` are the frontends that start after it."""
         catalog, others, literal = self.applications.catalog, [], {self.name: self.literal_commands()}
-        for name in companions.names_of(self.name, catalog):
+        for name in (each for each in companions.names_of(self.name, catalog) if each not in joining):
             other = Original(name, min(catalog[name]["hosts"]), self.hostvars, self.loader, self.templar)
             others.append(other.applications.member(name))
             literal[name] = other.literal_commands()
         site = dataclasses.replace(self.site(), literal=literal)
-        return dict(plain(recipe.recipe_of(self.applications.member(self.name, image), site, host_name, others)))
+        member = self.applications.member(self.name, image)
+        return dict(plain(recipe.recipe_of(member, site, host_name, others, joining)))
+
+    def preview(self, host_name: str, joining: t.Sequence[Original], images: t.Mapping[str, str]) -> dict[str, t.Any]:
+        """Returns the recipe of a preview with the frontends ``joining``. ``images`` replace the inventory's."""
+        found = self.recipe(images.get(self.name, ""), host_name, [each.name for each in joining])
+        if not joining:
+            return found
+        value, apps = self.applications.inventory.value, [each.read_for_preview() for each in (self, *joining)]
+        domain, names = value("platform_domain", ""), [app["name"] for app in apps]
+        sites, parts = frontends.sites_of(apps, domain, host_name), []
+        for each in joining:
+            member = each.applications.member(each.name, images.get(each.name, ""))
+            site = dataclasses.replace(each.site(), literal={each.name: each.literal_commands()})
+            parts.append(recipe.recipe_of(member, site, frontends.host_of(each.name, sites), frontends=names))
+        text = router.configuration(names, sites, domain, int(value("platform_max_header_kib", 0)))
+        joined = {"frontends": parts, "router": {"image": value("__platform_nginx_image", ""), "configuration": text}}
+        return {**found, **plain(joined), "notes": [note for part in (found, *parts) for note in part["notes"]]}
 
     def recipe_with_own_secrets(self) -> dict[str, t.Any]:
         member = recipe.with_own_secrets(self.applications.member(self.name))

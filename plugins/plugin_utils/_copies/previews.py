@@ -13,8 +13,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.tables import aligned
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import frontends
 
-NAME = v.matching(r"[a-z0-9]([a-z0-9-]{0,30}[a-z0-9])?", "at most 32 small letters, digits and hyphens, such as pr-12")
+NAME = v.matching(r"(?=.{1,32}$)[a-z0-9]+(-[a-z0-9]+)*", "at most 32 small letters, digits and single hyphens")
 HOURS = v.number(0.01, 720, float)
 COLUMNS = ("name", "app", "url", "expires")
 Values = t.Mapping[str, t.Any]
@@ -56,20 +57,33 @@ def settings_of(values: Values) -> Settings:
     return found
 
 
-def chosen(apps: t.Mapping[str, App], wanted: str) -> str:
-    """The application of a preview. Raises Problem."""
-    web = [name for name, app in apps.items() if app["kind"] == "web" and app["protocol"] == "http"]
+def chosen(apps: t.Mapping[str, App], wanted: str, domain: str) -> list[str]:
+    """Returns the application of a preview, and then its frontends. ``wanted`` may be one of those.
+
+    ``domain`` is production's. Raises Problem.
+    """
+    web = [name for name, app in apps.items() if frontends.has_pages(app)]
     masked = [name for name in web if apps[name]["copies"]["mask"] is not None]
-    candidates = [wanted] if wanted else masked or web
+    joining = {name: frontends.names_of(name, apps, domain) for name in masked or web}
+    with_data = [name for name in joining if not frontends.can_be_frontend(apps[name], apps)]
+    if wanted:
+        backends = [name for name in with_data if wanted in joining[name]]
+        candidates = backends if len(backends) == 1 else [wanted]
+    else:
+        candidates = [name for name in joining if not any(name in joining[other] for other in with_data)]
     if len(candidates) != 1 or candidates[0] not in web:
         problem = "is no application with pages" if wanted else "is missing"
         raise Problem("preview_app", wanted or None, problem, f"one of {', '.join(masked or web) or 'none'}")
     if candidates[0] not in masked:
         accepted = "a command that removes personal data, or false if previews may show the data as they are"
         raise Problem(f"platform_apps.{candidates[0]}.copies.mask", None, "is missing", accepted)
-    return candidates[0]
+    return [candidates[0], *joining[candidates[0]]]
 
 
 def table(previews: t.Sequence[Values]) -> list[str]:
-    rows = [COLUMNS, *([preview[key] for key in COLUMNS] for preview in previews)]
+    """Returns a line for each application of each preview."""
+    rows: list[t.Sequence[str]] = [COLUMNS]
+    for preview in previews:
+        urls = preview.get("urls") or {preview["app"]: preview["url"]}
+        rows += [(preview["name"], app, url, preview["expires"]) for app, url in urls.items()]
     return list(aligned(rows)) if previews else ["There are no previews."]

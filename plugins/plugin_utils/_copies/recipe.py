@@ -81,8 +81,9 @@ def recipe_of(
     site: Site,
     host_name: str = "",
     companions: t.Sequence[compose.Member] = (),
+    frontends: t.Collection[str] = (),
 ) -> dict[str, t.Any]:
-    """The fields of programs.copies.recipe.Recipe. A preview has a ``host_name`` of its own."""
+    """The fields of programs.copies.recipe.Recipe. A preview has a ``host_name``, and may have ``frontends``."""
     members = [member, *companions]
     logins = logins_of([each.app for each in members], Vault(site.vault))
     vault = vault_of_copy(Vault(site.vault), logins)
@@ -90,7 +91,7 @@ def recipe_of(
     present, parts = {each.app["name"] for each in members}, []
     for each in members:
         app = Cleaner(each.app, vault, logins, each.values, site.literal.get(each.app["name"], ())).cleaned()
-        parts.append(part_of(copy_of(each, app, host_name, usernames), each, site, host_name, present))
+        parts.append(part_of(copy_of(each, app, host_name, usernames), each, site, host_name, present, frontends))
         parts[0]["notes"] += lost_logins(each.app, app, logins)
     own, *others = parts
     stores = {store["service"]: store for store in own["stores"]}
@@ -123,15 +124,16 @@ def part_of(
     site: Site,
     host_name: str,
     present: set[str],
+    frontends: t.Collection[str],
 ) -> dict[str, t.Any]:
-    """The recipe of one application. ``present`` names all that the copy has."""
+    """The recipe of one application. ``present`` names all that the copy has, apart from its ``frontends``."""
     app, stores, service = copy.app, stores_of(copy), service_of(copy)
     is_masked = bool(host_name and app["copies"]["mask"]) or not (stores or copy.volumes or len(present) > 1)
     allowed = {*app["copies"]["outgoing_unmasked"], *(app["copies"]["outgoing"] if is_masked else ())}
     outgoing: dict[str, list[int]] = {}
     for host, port in sorted(allowed):
         outgoing.setdefault(host, []).append(port)
-    absent = sorted({*app["uses"], *app["external"]} - {store["service"] for store in stores} - present)
+    absent = sorted({*app["uses"], *app["external"]} - {store["service"] for store in stores} - {*present, *frontends})
     notes = [f"The copy has no {name}, and cannot reach that of production." for name in absent]
     for host, port in sorted(set(app["copies"]["outgoing"]) - allowed):
         notes.append(f"The copy cannot reach {host}:{port}, as its data are not masked. See copies.outgoing_unmasked.")

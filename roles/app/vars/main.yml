@@ -19,4 +19,5 @@ __app_job_files: >-
   {{ {'etc/systemd/system/platform-job-' ~ tier ~ '.service': lookup('ansible.builtin.template', 'units/job.service.j2'),
       'etc/systemd/system/platform-job-' ~ tier ~ '.timer': lookup('ansible.builtin.template', 'units/job.timer.j2'),
       'etc/platform-jobs/' ~ tier ~ '.json':
-        {'schedule': __app_settings.due, 'time_zone': __app_settings.time_zone, 'root': platform_root} | to_nice_json} }}
+        {'schedule': __app_settings.due, 'time_zone': __app_settings.time_zone, 'root': platform_root}
+        | to_nice_json} }}

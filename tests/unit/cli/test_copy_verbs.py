@@ -102,6 +102,19 @@ def test_a_preview_never_changes_the_inventory_or_its_builds(played, changed):
     assert [each["name"] for each in played["registry_images"]] == ["app-shop", "preview-shop"]
 
 
+def test_a_preview_builds_its_frontend_too(tmp_path, played):
+    pages = "  pages: {build: shop, hosts: app, port: 80, routes: [/], uses: [shop]}\n"
+    apps = APPS.replace("secrets:", "volumes: {a: /a}, secrets:") + pages
+    write_files(INVENTORY, {"group_vars/all/apps.yml": apps})
+    builds = {"app-shop": Build("shop"), "app-pages": Build("shop")}
+    given = (images.sources_of(builds), images.Destination("127.0.0.1:5000"), Access())
+    images_fetch.lock(str(INVENTORY.resolve()), os.getcwd(), *given, builds=builds)
+    write_files(tmp_path, {"shop/code": "new"})
+    corrente("preview up b")
+    assert played["preview_images"]["pages"].startswith("127.0.0.1:5000/preview-pages:dirty-")
+    assert [each["name"] for each in played["registry_images"]][2:] == ["preview-shop", "preview-pages"]
+
+
 @pytest.mark.parametrize(("update", "code", "same"), [([], "new", True), (["all"], "new", False), ([], "newer", False)])
 def test_a_deployment_of_the_same_files_locks_the_tested_image(tmp_path, played, changed, update, code, same):
     before = files_in(INVENTORY / "group_vars")
@@ -129,6 +142,10 @@ def test_a_build_for_another_registry_gets_only_the_tag_of_its_digest(played, ch
     [
         ("test-release blog --tag 1.10", {"test_release_app": "blog", "test_release_image": "blog:1.10"}, ""),
         ("preview up a --image a:2", {"preview_app": "shop", "preview_image": "a:2", "preview_hours": None}, ""),
+        ("preview up shop a --image a:2", {"preview_app": "shop", "preview_name": "a"}, ""),
+        ("preview up a shop --image a:2", {"preview_app": "shop", "preview_name": "a"}, ""),
+        ("preview up -a shop blog --image a:2", {"preview_app": "shop", "preview_name": "blog"}, ""),
+        ("test-release --app blog", {"test_release_app": "blog"}, ""),
         ("preview down c", {"preview_action": "down", "preview_name": "c"}, "b.test"),
         ("preview -e prod list", {"preview_action": "list"}, "a.test"),
         ("deploy blog", {"playbook": "internal.run", "rollout_sequence": "deployment", "test_release_skip": None}, ""),
@@ -151,6 +168,8 @@ def test_options_reach_the_playbook(played, monkeypatch, words, variables, shown
         ("test-release blog --tag 2 --image a", APPS, 2, "not both"),
         ("test-release blog --image ''", APPS, 1, "--image is ''"),
         ("preview up Fix/cart", APPS, 1, "Fix/cart"),
+        ("preview up a--b", APPS, 1, "single hyphens"),
+        ("preview up shop --app shpo", APPS, 1, "APP ('shpo')"),
         ("preview up a --hours 0", APPS, 1, "--hours"),
         ("preview up a", APPS.replace("false", "true"), 1, "copies.mask"),
         ("preview up a --app blog", APPS, 1, "platform_apps.blog.copies.mask"),

@@ -9,10 +9,13 @@ import types
 import urllib.parse
 
 import pytest
+from ansible.parsing.dataloader import DataLoader
+from ansible.template import Templar
 from applications import BASE, DOMAIN, catalog_with
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, services, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import recipe
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.inventory import Original
 from ansible_collections.novacorrente.platform.programs.copies import recipe as on_host
@@ -90,8 +93,8 @@ def test_a_value_that_the_vault_has_in_base64_is_replaced():
 
 def test_a_weak_password_does_not_damage_a_command_without_a_template():
     command = "mysqld --default-authentication-plugin=mysql_native_password"
-    apps = {"db": {"command": command, "entrypoint": ["{{ a }}"]}}
-    inventory = types.SimpleNamespace(variables={"platform_apps": apps})
+    apps = {"db": {"command": command, "extends": "base"}, "base": {"entrypoint": ["{{ a }}"]}}
+    inventory = Inventory({"platform_apps": apps, "inventory_hostname": "a1"}, Templar(DataLoader()))
     original = types.SimpleNamespace(name="db", applications=types.SimpleNamespace(inventory=inventory))
     literal = Original.literal_commands(original)
     assert literal == {"command", "before_deploy", "mask"}

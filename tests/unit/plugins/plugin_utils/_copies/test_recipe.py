@@ -112,9 +112,9 @@ def test_wrong_settings_of_previews(key, value):
 
 def test_a_preview_needs_a_decision_about_masking():
     apps = {"shop": spec.parse("shop", ENTRY | {"copies": {"mask": False}})[0], "blog": spec.parse("blog", ENTRY)[0]}
-    assert previews.chosen(apps, "") == "shop"
+    assert previews.chosen(apps, "", "shop.example") == ["shop"]
     with pytest.raises(Problem, match=r"blog\.copies\.mask"):
-        previews.chosen(apps, "blog")
+        previews.chosen(apps, "blog", "shop.example")
 
 
 @pytest.mark.parametrize(
