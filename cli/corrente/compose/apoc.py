@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 
-from corrente.compose.model import Service
+from corrente.compose.model import Service, Stack
 
 SETTING = "neo4j_apoc"
 PLUGINS = ("NEO4J_PLUGINS", "NEO4JLABS_PLUGINS")
@@ -24,3 +24,7 @@ def variables_of(service: Service) -> list[str]:
         if any(re.fullmatch(key, name) and re.fullmatch(text, value) for key, text in PROCEDURES.items()):
             found.append(name)
     return found
+
+
+def is_needed(stack: Stack) -> bool:
+    return any(variables_of(service) for service in stack.services if service.kind)

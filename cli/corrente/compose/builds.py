@@ -29,8 +29,7 @@ def options_of(service: Service) -> dict[str, t.Any]:
 
 def context_of(service: Service, root: pathlib.Path) -> pathlib.Path | None:
     """Once its entry has `build`."""
-    build = service.entry.get("build")
-    return root / (build["context"] if isinstance(build, dict) else build) if build else None
+    return root / build.context if (build := build_of(service)) else None
 
 
 def build_of(service: Service) -> Build | None:

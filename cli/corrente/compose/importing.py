@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import image_checks
 from corrente import yaml_tree
-from corrente.compose import accounting, report, stores, translation
+from corrente.compose import accounting, apoc, report, stores, translation
 from corrente.compose.model import Choices, Stack, Target
 from corrente.edits import Entries
 from corrente.errors import Failure
@@ -84,16 +84,13 @@ def placeholders_in(entries: Entries, names: t.Iterable[str]) -> list[str]:
     return [name for name in names if f"'{PLACEHOLDER}'" in (entries.written(name, "image") or "")]
 
 
-def switch_on(project: Project, names: t.Sequence[str]) -> list[pathlib.Path]:
-    """Sets variables of the inventory to true, and returns the files that have changed."""
-    if not names:
-        return []
+def switch_on_apoc(project: Project) -> list[pathlib.Path]:
+    """Returns the files that have changed."""
     inventory = Inventory(project)
-    settings = SettingsFiles(inventory, f"The entries are written. Set {' and '.join(names)} to true yourself.")
-    for name in names:
-        if inventory.value(name) is not True:
-            file, keys = settings.place_of(name)
-            file.set(keys, True)
+    settings = SettingsFiles(inventory, f"The entries are written. Set {apoc.SETTING} to true yourself.")
+    if inventory.value(apoc.SETTING) is not True:
+        file, keys = settings.place_of(apoc.SETTING)
+        file.set(keys, True)
     settings.save()
     return list(settings.files)
 
@@ -125,12 +122,12 @@ def write(project: Project, given: Stack, choices: Choices, hosts: str, replace:
                 store.entries.unset(name, [])
         if not dry_run:
             store.save()
-    # After the entries, which may be in the same file.
-    settings = [] if dry_run else switch_on(project, stack.switches)
     if dry_run:
         click.echo(report.for_terminal(stack, accounting.account(given, stack)))
         click.echo("platform_apps:" + yaml_tree.block(yaml_tree.tagged(entries), "\n") + "\n\nNothing was changed.")
         return
+    # After the entries, which may be in the same file.
+    settings = switch_on_apoc(project) if apoc.is_needed(stack) else []
     image_checks.store_unchecked(str(project.directory), {each.app: each.source_mounts for each in stack.apps})
     files = " and ".join(map(os.path.relpath, [store.entries.path, *settings, write_report(project, given, stack)]))
     click.echo(report.for_terminal(stack))

@@ -42,8 +42,9 @@ class Interpolation:
     unset: set[str] = dataclasses.field(default_factory=set)
     # The variables of env files whose comment Compose would take for their value.
     commented: set[str] = dataclasses.field(default_factory=set)
-    # The line of each place in the Compose file.
+    # The first line with each text in the Compose file, and that of the text which is being filled.
     lines: t.Mapping[str, int] = dataclasses.field(default_factory=dict)
+    line: str = ""
     # What has been filled in so far, in all files.
     characters: int = 0
     references: int = 0
@@ -63,7 +64,7 @@ class Interpolation:
         match = BRACED.fullmatch(expression)
         if not match:
             advice = "Accepted are ${NAME} and ${NAME:-default}. Write $$ for a dollar sign."
-            raise Failure(f"{printable(place)} has a ${{ that Compose does not accept{self.line(place)}.", advice)
+            raise Failure(f"{printable(place)} has a ${{ that Compose does not accept{self.line}.", advice)
         name, colon, operator, other = match.groups()
         value = values.get(name, "")
         self.count(value, place, depth)
@@ -71,7 +72,7 @@ class Interpolation:
         if operator == "+":
             return self.text(other, place, values, depth) if is_set else ""
         if not is_set and operator == "?":
-            cause = f"{printable(place)} needs the variable {name}{self.line(place)}."
+            cause = f"{printable(place)} needs the variable {name}{self.line}."
             raise Failure(cause, "Set it in .env, or use --env-file.")
         if not is_set and operator == "-":
             value = self.text(other, place, values, depth)
@@ -79,9 +80,6 @@ class Interpolation:
             self.unset.add(place)
         self.used.add((name, value))
         return value
-
-    def line(self, place: str) -> str:
-        return f", in line {self.lines[place]}" if place in self.lines else ""
 
     def count(self, value: str, place: str, depth: int) -> None:
         self.characters += len(value)
@@ -99,10 +97,12 @@ class Interpolation:
             return {key: self.tree(item, f"{place}.{key}") for key, item in value.items()}
         if isinstance(value, list):
             return [self.tree(item, f"{place}[{index}]") for index, item in enumerate(value)]
+        self.line = f", in line {self.lines[value]}" if value in self.lines else ""
         return value if value is None else self.text(value, place, self.values)
 
     def env_file(self, text: str, file: str) -> dict[str, str]:
         found: dict[str, str] = {}
+        self.line = ""
         values = collections.ChainMap(self.values, found)
         for line in dotenv.parse(text, file):
             if line.drops_comment:

@@ -118,12 +118,12 @@ def connect(service: Service, stack: Stack, _target: Target) -> None:
 def connect_unnamed(stack: Stack) -> None:
     """A server that nobody names, and that visitors did not reach, is one that an image has as its default."""
     used = {name for each in stack.apps for name in each.used}
-    for server in stack.apps:
-        is_private = recipes.recipe_of(server) or not (server.published or server.sites or server.depends_on)
-        if server.app not in used and has_ports(server) and is_private:
-            users = [each for each in stack.apps if each is not server and not recipes.recipe_of(each)]
-            for user in (each for each in users if share_network(each, server) and each.app not in server.used):
-                server.remark("No service names it, so it is in `uses` of all that could reach it.")
+    for server in (each for each in stack.apps if each.app not in used and has_ports(each)):
+        is_private = recipes.recipe_of(server) or not (server.published or server.sites)
+        for user in (each for each in stack.apps if is_private and each is not server and share_network(each, server)):
+            # The code of a build would name another part of its application.
+            if not (recipes.recipe_of(user) or user.name in server.depends_on or (user.dockerfile and server.is_own)):
+                server.remark("No service names it, so it is in `uses` of each that may have its name built in.")
                 stores.use(user, server)
 
 

@@ -190,8 +190,6 @@ class Stack:
     keys: tuple[str, ...] = ()
     defined: tuple[str, ...] = ()
     interpolated: frozenset[str] = frozenset()
-    # The variables of the inventory that have to be true.
-    switches: list[str] = dataclasses.field(default_factory=list)
 
     @property
     def directory(self) -> pathlib.Path:

@@ -167,12 +167,11 @@ def ports(service: Service, stack: Stack, target: Target) -> None:
         service.remark("It runs once for each of its releases, before the applications that wait for it.")
         return
     recipe, calls = recipes.recipe_of(service), [call for caller, call in service.called if caller.app]
-    has_callers = service.is_needed
     # Source code may name a port that a setting overrides.
     called = [call.port for call in calls if call.place], [call.port for call in calls if not call.place]
     known = list(filter(None, [*routed, *called[0], *stated, *called[1]]))
     # A worker with a command of its own does not listen where its image says.
-    is_server = calls or service.sites or (has_callers and not entry.keys() & {"command", "entrypoint"})
+    is_server = calls or service.sites or (service.is_needed and not entry.keys() & {"command", "entrypoint"})
     is_fpm = "fpm" in service.base
     if recipe:
         known = [*(port for port in recipe.ports if port in known or not any(called[0])), *known, *recipe.ports]
@@ -193,7 +192,7 @@ def ports(service: Service, stack: Stack, target: Target) -> None:
         hosts = ", ".join(dict.fromkeys(site["host"] for site in service.sites))
         service.note(WayIn(f"It has no route for {hosts}, because no port of HTTP is known. Add `port` and `routes`."))
     # Whole connections suit any protocol.
-    is_http = main in proven or main in USUAL_HTTP or not has_callers
+    is_http = main in proven or main in USUAL_HTTP or not service.is_needed
     if further := [port for port in dict.fromkeys(known) if port != main or not is_http]:
         entry["ports"] = further
     open_ports(service, stack, target, {*DEBUGGERS, DEBUGPY, *DATABASES, *TLS, *[PHP_FPM] * is_fpm, check.port})

@@ -37,18 +37,6 @@ def texts(value: t.Any) -> t.Any:
     return None if yaml_tree.is_null(value) else value.text
 
 
-def lines_of(node: yaml_tree.Node, place: str) -> dict[str, int]:
-    """The line of each key and item, by a place such as services.web.ports[0]."""
-    found = {}
-    children = [(f"{place}.{name}".lstrip("."), key, value) for name, (key, value) in node.pairs().items()]
-    if not node.is_mapping:
-        children = [(f"{place}[{index}]", item, item) for index, item in enumerate(node.children)]
-    for name, first, value in children:
-        found[name] = first.line
-        found.update(lines_of(value, name))
-    return found
-
-
 def service_lines(root: yaml_tree.Node) -> Lines:
     """The `lines` of each service."""
     found: Lines = {}
@@ -194,7 +182,8 @@ def merge_files(files: t.Sequence[pathlib.Path], interpolation: Interpolation, t
     lines: Lines = {}
     for file in files:
         document, root = document_of(file)
-        interpolation.lines, tags, own_lines = lines_of(root, ""), tags_of(root), service_lines(root)
+        tags, own_lines = tags_of(root), service_lines(root)
+        interpolation.lines = {getattr(node.event, "value", ""): node.line for node in reversed(list(root.walk()))}
         for key in document.keys() & {*SECTIONS, "services"}:
             document[key] = interpolation.tree(document[key] or {}, key)
         given = {name: keys for name, keys in document["services"].items() if tags.get(("services", name)) != "!reset"}

@@ -68,9 +68,8 @@ def is_for_visitors(service: Service) -> bool:
     """Returns whether it has a route, is about to get one, or is behind a web server that has one."""
     is_published = any(each.number == service.entry.get("port") for each in service.published)
     callers = [caller for caller, _call in service.called if builds.PROXIES.fullmatch(caller.product)]
-    return (service.is_own and is_published) or any(
-        each.sites or "routes" in each.entry for each in (service, *callers)
-    )
+    is_routed = any(each.sites or "routes" in each.entry for each in (service, *callers))
+    return is_routed or (service.is_own and is_published)
 
 
 def limit_containers(service: Service, stack: Stack, target: Target) -> None:
@@ -78,31 +77,21 @@ def limit_containers(service: Service, stack: Stack, target: Target) -> None:
     entry, recipe = service.entry, recipe_of(service)
     if entry.get("once") or entry.get("replicas", 1) > 1:
         return
-    volumes = entry.get("volumes", {}).values()
-    writes = any(isinstance(each, str) or "read_only" not in each for each in volumes)
-    writes = writes or bool(builds.arguments(service, "VOLUME"))
-    borrowed = [
-        each for other in stack.apps if "once" not in other.entry for each in other.entry.get("volumes", {}).values()
-    ]
-    is_shared = any(
-        isinstance(each, dict) and (each.get("from") == service.app or each in volumes) for each in borrowed
-    )
+    volumes = entry.get("volumes", {})
+    written = [name for name, each in volumes.items() if isinstance(each, str) or "read_only" not in each]
+    written += builds.arguments(service, "VOLUME")
+    others = [each for each in stack.apps if each is not service and "once" not in each.entry]
+    is_shared = any(name in each.entry.get("volumes", ()) for each in others for name in written)
     # Beside a database, a volume holds plain files. They need no pause for a backup, but they need one host.
-    has_data = writes and not is_shared and (not service.used or target.host_count > 1)
-    is_server = entry.keys() & {"port", "ports"}
-    if has_data or (recipe and (writes or recipe.declares)):
+    has_data = written and not is_shared and (not service.used or target.host_count > 1)
+    if has_data or (recipe and (written or recipe.declares)):
         entry["stateful"] = True
-        service.remark("It is stateful: one container without failover, which stops for each new release.")
-        service.remark("For backups, its host keeps a second copy of each volume that does not have `backup: false`.")
-    elif not is_server:
+        service.remark("It is stateful: one container without failover. For backups, its host copies each volume.")
+    elif not entry.keys() & {"port", "ports"}:
         entry["singleton"] = True
-        service.remark(
-            "It has `singleton: true`, and runs once on any number of hosts. Remove that if several may run."
-        )
-    elif writes or not is_for_visitors(service) or SCHEDULERS.search(builds.program_of(service)):
+        service.remark("It has `singleton: true`, and runs on one host. Remove that if several may run at once.")
+    elif written or not is_for_visitors(service) or SCHEDULERS.search(builds.program_of(service)):
         entry["strategy"] = "stop_first"
         service.remark("It has `strategy: stop_first`. If two may run at once, remove that for releases without a gap.")
         if target.host_count > 1:
-            service.note(
-                Urgent("Compose ran one container, and now each host runs one. Give it a group with one host.")
-            )
+            service.note(Urgent("Compose ran one container, and now each host runs one. Use a group with one host."))

@@ -9,7 +9,6 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
 from corrente.compose import (
-    apoc,
     build_variables,
     container,
     development,
@@ -82,8 +81,6 @@ def finish_store(store: Service, stack: Stack, target: Target) -> None:
     if users and store.kind not in target.offered:
         group = stores.KINDS[store.kind].group
         store.note(Urgent(f"The inventory lacks it. Add the group {group} to hosts.yml, or use a managed one."))
-    if apoc.variables_of(store) and apoc.SETTING not in stack.switches:
-        stack.switches.append(apoc.SETTING)
 
 
 def check(service: Service) -> None:

@@ -56,7 +56,7 @@ def test_apoc_is_turned_on_in_the_inventory(tmp_path):
     assert "main.yml" not in machine.succeed(CORRENTE, "import", "compose", "compose.yaml", "--replace")
 
 
-def test_init_merges_files_and_a_deployment_waits_for_the_withheld_secrets(tmp_path):
+def test_init_merges_files_and_validation_asks_for_the_withheld_secrets(tmp_path):
     machine, cases = Machine(tmp_path), REPOSITORY / "tests/standins/compose_cases"
     shutil.copytree(cases / "redirect-on-other-router", machine.project, dirs_exist_ok=True)
     more = "services: {orders: {build: !reset null, image: 'team/orders:$TAG'}, db: {image: postgres}}"
@@ -68,5 +68,5 @@ def test_init_merges_files_and_a_deployment_waits_for_the_withheld_secrets(tmp_p
     apps = yaml.safe_load((machine.project / "inventories/prod/group_vars/all/apps.yml").read_text())["platform_apps"]
     assert list(apps) == ["orders"] and apps["orders"]["image"] == "team/orders:7"
     assert "api.shop.example.org" in shown
-    status, refusal = machine.run(CORRENTE, "deploy")
+    status, refusal = machine.run(CORRENTE, "playbook", "validate", "-e", "validate_online=false")
     assert status and "Run `corrente secrets set SIGNING_KEY --app orders`" in " ".join(refusal.split()), refusal

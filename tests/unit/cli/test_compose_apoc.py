@@ -4,7 +4,7 @@
 import pytest
 from plays import write_files
 
-from corrente.compose import accounting, reader, stores, translation
+from corrente.compose import accounting, apoc, reader, stores, translation
 from corrente.compose.model import Choices, Target
 
 APOC = {"NEO4J_PLUGINS": '["apoc"]'}
@@ -30,7 +30,7 @@ def translated(folder, variables):
 )
 def test_the_setting_replaces_its_variables(tmp_path, variables):
     given, stack = translated(tmp_path, variables)
-    assert (stack.switches, [each.app for each in stack.apps]) == (["neo4j_apoc"], ["site"])
+    assert apoc.is_needed(stack) and [each.app for each in stack.apps] == ["site"]
     replaced = [item.name for item in accounting.account(given, stack) if item.by == "neo4j_apoc"]
     assert sorted(replaced) == sorted(f"${name}" for name in variables)
 
@@ -48,8 +48,8 @@ def test_the_setting_replaces_its_variables(tmp_path, variables):
 )
 def test_a_server_that_needs_more_stays(tmp_path, variables):
     stack = translated(tmp_path, variables)[1]
-    assert stack.switches == [] and stack.apps[1].entry["stateful"] and stack.apps[1].entry["env"] == variables
+    assert not apoc.is_needed(stack) and stack.apps[1].entry["stateful"] and stack.apps[1].entry["env"] == variables
 
 
 def test_a_plain_server_gets_no_setting(tmp_path):
-    assert translated(tmp_path, {})[1].switches == []
+    assert not apoc.is_needed(translated(tmp_path, {})[1])

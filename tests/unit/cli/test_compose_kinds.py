@@ -91,7 +91,7 @@ EXPECTED = {
     # test_compose_apoc.py has the setting.
     "neo4j-plugins-dropped": ({"graph": None, "explorer.uses": {"neo4j": {}}}, ""),
     "own-redis-not-stateful": ({"queue.stateful": True, "queue.volumes": {"data": "/data"}}, ""),
-    "scheduler-runs-twice": ({"clock.singleton": True}, "runs once on any number of hosts"),
+    "scheduler-runs-twice": ({"clock.singleton": True}, "runs on one host"),
     "token-count-taints-port": (
         {"backend.secrets": None, "pages.build.args": {"VITE_BACKEND": "https://backend.{{ platform_domain }}"}},
         "",
