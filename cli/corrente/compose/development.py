@@ -36,8 +36,8 @@ LINES = {
     r"^ALLOWED_HOSTS *= *\[( *['\"](localhost|[\d.]+)['\"],?)* *\]": "has ALLOWED_HOSTS without the site's name",
     r"^SECRET_KEY *= *\(?\s*['\"]": "has the SECRET_KEY",
 }
-EXAMPLES = (".example", ".sample", ".dist", ".template")
-PLACEHOLDER = re.compile(r"(?i)(change|replace)[ _-]?(me|this|it)|\byour[ _-]|insecure")
+KEY_NAME = re.compile(r"(?i)(SECRET|KEY(_BASE)?|PASS(WORD|WD|PHRASE)?|PWD?|TOKEN|SALT|PEPPER|_PAT)$")
+PLACEHOLDER = re.compile(r"(?i)(change|replace)[ _-]?(me|this|it|with)|\byour[ _-]|insecure")
 FOR_A_SERVER = re.compile(r"(?i)DB|DATA|SQL|PG|POSTGRES|MONGO|REDIS|NEO4J|RABBIT|AMQP|BROKER|MINIO|S3|AWS|ELASTIC")
 
 
@@ -73,8 +73,8 @@ def fixed_settings(context: pathlib.Path, root: pathlib.Path) -> t.Iterator[str]
 
 
 def texts_in_git(file: pathlib.Path) -> dict[pathlib.Path, str]:
-    """Returns the file and the examples from which it may be copied, as far as Git has them."""
-    names, found = [file.name, *(file.name + end for end in EXAMPLES)], {}
+    """Returns the file and the env files beside it, from which it may be copied, as far as Git has them."""
+    names, found = [f"{file.name}*", ":(glob)*.env*", ":(glob)env[.-]*"], {}
     for name in filter(None, git(str(file.parent), "ls-files", "-z", "--", *names).split("\0")):
         with contextlib.suppress(Failure):
             found[file.parent / name] = read_text(file.parent / name, comments=True)
@@ -94,15 +94,13 @@ def withhold_keys(stack: Stack, target: Target) -> None:
             if is_login or name in service.rewritten or not variables.looks_secret(name, value):
                 continue
             known = [file for file, text in in_git.items() if value in text]
-            if PLACEHOLDER.search(value) or (known and not variables.looks_secret("", value)):
+            is_random = variables.looks_secret("", value)
+            if PLACEHOLDER.search(value) or (known and KEY_NAME.search(name) and not is_random):
                 service.withheld.append(name)
+                service.put("secrets", name, Template(f"{{{{ {variable_for(service.app, ['secrets', name])} }}}}"))
                 commands[name] = f"{commands.get(name, f'secrets set {name}')} --app {service.app}"
-            elif known:
+            elif known and is_random:
                 service.note(f"Whoever can read {builds.shown(known[0], target.root)} in Git knows {name}. Change it.")
-    for service in stack.apps:
-        for name in service.withheld:
-            variable, advice = variable_for(service.app, ["secrets", name]), f"Run {target.command(commands[name])}"
-            service.put("secrets", name, Template(f"{{{{ {variable} | mandatory('{advice}') }}}}"))
     if commands:
         cause = "Placeholders, and passwords that are in Git, are not imported. A deployment needs new values"
         stack.notes.append(Urgent(f"{cause}: run {' and '.join(map(target.command, commands.values()))}."))

@@ -33,8 +33,8 @@ def is_at_the_front(service: Service) -> bool:
 def main_of(candidates: list[Service], stack: Stack) -> list[Service]:
     """In a file of finished images: the one at the port 80, or else the first of the maker who has the most."""
     counts = collections.Counter(maker_of(service.image) for service in stack.apps)
-    published = [service for service in candidates if any(port.public for port in service.published)]
-    first = stack.published_at(80)
+    published = [each for each in candidates if any(port.public for port in each.published)]
+    published, first = published or [each for each in candidates if each.published], stack.published_at(80)
     return sorted(published, key=lambda service: (service is not first, -counts[maker_of(service.image)]))[:1]
 
 

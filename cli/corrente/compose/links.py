@@ -104,7 +104,7 @@ def connect(service: Service, stack: Stack, _target: Target) -> None:
             stores.use(service, other)
         elif other.app:
             service.after += [other] if other.name in service.depends_on else []
-            if not other.entry.get("once") and not has_ports(other):
+            if not other.entry.keys() & {"once", "command"} and not has_ports(other):
                 advice = f"If it connects, add `ports` to {other.app}, and {other.app} to `uses` here."
                 service.note(f"It depends on {other.name}, whose port is not known, so it cannot reach it. {advice}")
         elif not other.kind and any(call.other is other and call.place for call in service.calls):

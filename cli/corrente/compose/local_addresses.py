@@ -6,7 +6,7 @@ from __future__ import annotations
 import re
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import named
-from corrente.compose import recipes
+from corrente.compose import builds, recipes
 from corrente.compose.model import Service, Stack, Target
 from corrente.compose.routes import DOMAIN, LOCAL_NAME, own_host, public_host
 from corrente.yaml_tree import Template
@@ -148,7 +148,8 @@ def published_in(text: str, service: Service, stack: Stack) -> dict[str, Service
     found = {}
     for address in ADDRESS.finditer(text):
         other = stack.published_at(int(address["port"])) if address["port"] and address["scheme"] else None
-        if other and other is not service and other.app and int(address["port"]) != service.entry.get("port"):
+        is_own_port = int(address["port"] or 0) in (service.entry.get("port"), *builds.exposed(service))
+        if other and other is not service and other.app and not is_own_port:
             found[f"{address['host']}:{address['port']}"] = other
     return found
 

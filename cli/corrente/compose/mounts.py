@@ -62,7 +62,7 @@ def add_file(source: pathlib.Path, path: str, service: Service, stack: Stack, ta
     relative = os.path.relpath(source, target.root)
     content: str = Secret(text)
     if stack.is_secret("", text) or not re.fullmatch(r"(?!\.\./)[\w./ -]+", relative):
-        service.note(f"{path} is an encrypted copy of {relative}, and does not follow its changes.")
+        service.remark(f"{path} is an encrypted copy of {relative}, and does not follow its changes.")
     else:
         content = Template(f"{{{{ lookup('file', inventory_dir ~ '/../../{relative}', rstrip=false) }}}}")
     service.put("files", path, {"content": content, "executable": True} if os.access(source, os.X_OK) else content)
@@ -96,7 +96,8 @@ def add_volume(mount: Mount, service: Service, stack: Stack) -> None:
         service.note(f"{mount.path} is left out: an application can mount the volume {name} only once.")
         return
     options: dict[str, t.Any] = {"read_only": True} if mount.read_only else {}
-    if (declared := stack.sections["volumes"].get(mount.source)) and declared != {"driver": "local"}:
+    given = stack.sections["volumes"].get(mount.source) or {}
+    if declared := [key for key, value in given.items() if key not in ("name", "labels") and value != "local"]:
         service.note(f"Not translated, of the volume {name}: {', '.join(declared)}.")
     service.put("volumes", name, {"path": mount.path, **options})
 

@@ -137,7 +137,7 @@ def set_routes(service: Service, stack: Stack, target: Target) -> None:
     if not published and not service.sites:
         service.remark("Its port was not published, so it has no route.")
     elif is_tool(service):
-        advice = f"Add one with `login: true`, or leave it out with --skip {service.name}."
+        advice = f"Add one with `login: true` if you need it. --skip {service.name} leaves the service out."
         service.note(WayIn(f"It has no route, because everyone could use it. {advice}"))
     elif service.sites:
         routes.route_sites(service, stack, target)

@@ -4,13 +4,15 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import re
 
-from corrente.compose import builds, routes
-from corrente.compose.model import Service, Stack, Target, Urgent, WayIn
+from corrente.compose import builds, mounts, routes
+from corrente.compose.model import Route, Service, Stack, Target, Urgent, WayIn
 from corrente.compose.network import PRIVATE
 from corrente.errors import Failure
 from corrente.user_text import read_text
+from corrente.yaml_tree import Template
 
 EDGE = "the edge"
 WEB_SERVERS = re.compile(r"(nginx|caddy|httpd)[\w-]*")
@@ -20,14 +22,18 @@ TLS_SETTINGS = re.compile(
 )
 SERVER_NAMES = re.compile(r"\b(?:server_name|ServerName|ServerAlias)\s+([^;\n]+)")
 SITE = re.compile(r"(?<![^\s,/])((?:\*\.)?(?:[\w-]+\.)+[a-z]{2,})(?![^\s,:/])")
-# Names that no visitor can have used, with the label before them.
-UNREAL = re.compile(r"(.*?)\.?(example\.com|your-?domain\.\w+|localhost|[\w-]+\.(local|test|lan|internal))")
-OWN_SCHEME = re.compile(r"(?i)X-Forwarded-Proto\s+\$scheme")
-# In a Caddyfile: a variable with its default, and a site that only passes everything to one server.
+# Names for which the edge gets no certificate by itself, with the label before them.
+UNREAL = re.compile(r"(.*?)\.?((?<=\*\.).*|example\.com|your-?domain\.\w+|localhost|[\w-]+\.(local|test|lan|internal))")
+OWN_SCHEME = re.compile(r"(?i)X-Forwarded-Proto[ \t]+\$scheme")
+# In a Caddyfile: a variable with its default, and a site that only passes requests on.
 CADDY_VARIABLE = re.compile(r"\{\$(\w+)(?::([^}]*))?\}")
 CADDY_GLOBALS = re.compile(r"\s*\{\s*(email \S+\s*)?\}")
 CADDY_SITE = re.compile(r"\s*([^{}\n]+?)\s*\{([^{}]*)\}\s*")
-CADDY_LINE = re.compile(r"encode .*|log|tls \S+|reverse_proxy (?:http://)?(?P<host>[\w.-]+):(?P<port>\d+)")
+CADDY_HANDLE = re.compile(r"\b(handle(?:_path)?)((?: +/\S*)?) *\{\s*reverse_proxy( +\S+)\s*\}")
+CADDY_LINE = re.compile(
+    r"encode .*|log|tls \S+|(?P<word>reverse_proxy|handle|handle_path) (?:(?P<path>/[\w./-]*)(?P<star>\*?) )?"
+    r"(?:http://)?(?P<host>[\w.-]+):(?P<port>\d+)"
+)
 CADDY_HOST = re.compile(r"(?:https://)?(localhost|[a-z0-9][a-z0-9-]*(?:\.[a-z0-9-]+)+)(?::443)?")
 CADDY_PLAIN = re.compile(r"http://.*|.*:80|:(?!443$)\d+|\(.*|import")
 
@@ -52,16 +58,20 @@ def mounted_caddyfile(service: Service, stack: Stack) -> str:
     return ""
 
 
-def forwarded_by(caddyfile: str) -> list[tuple[str, str, int]]:
-    """Each site's name, with the host and port behind it. Empty if the file does more than that."""
+def forwarded_by(caddyfile: str) -> list[tuple[str, Route]]:
+    """Each server's host name, with a route to it. Empty if the file does more than that."""
+    caddyfile = CADDY_HANDLE.sub(r"\1\2\3", caddyfile)
     found, position = [], options.end() if (options := CADDY_GLOBALS.match(caddyfile)) else 0
     while site := CADDY_SITE.match(caddyfile, position):
         hosts = [CADDY_HOST.fullmatch(address) for address in re.findall(r"[^\s,]+", site[1].lower())]
         lines = [CADDY_LINE.fullmatch(" ".join(line.split())) for line in site[2].split("\n") if line.strip()]
         servers = [line for line in lines if line and line["host"]]
-        if not all(hosts) or not all(lines) or len(servers) != 1:
+        if not all(hosts) or not all(lines) or not servers:
             return []
-        found += [(host[1], servers[0]["host"], int(servers[0]["port"])) for host in hosts if host]
+        for host, line in itertools.product(filter(None, hosts), servers):
+            flags = {"exact": line["path"] and not line["star"], "strip": line["word"] == "handle_path"}
+            route = {"host": host[1], "path": line["path"] or "/", "port": int(line["port"])}
+            found.append((line["host"], route | {name: True for name in flags if flags[name]}))
         position = site.end()
     return found if position == len(caddyfile) else []
 
@@ -72,15 +82,12 @@ def hand_over_routes(service: Service, stack: Stack) -> bool:
         return False
     if not any(port.public for port in service.published):
         return False
-    sites = [(site, stack.named(host), port) for site, host, port in forwarded_by(mounted_caddyfile(service, stack))]
-    for _site, other, _port in sites:
-        if not other or not other.app or other is service or PRIVATE.fullmatch(other.product):
-            return False
-    for site, other, port in sites:
-        if other:
-            other.sites.append({"host": site, "path": "/", "port": port})
-            service.replaced_by = EDGE
-            service.remark(f"Left out: the edge has the certificates, and routes {site} to {other.app}.")
+    sites = [(stack.named(host) or service, route) for host, route in forwarded_by(mounted_caddyfile(service, stack))]
+    if any(other is service or not other.app or PRIVATE.fullmatch(other.product) for other, _route in sites):
+        return False
+    for other, route in sites:
+        other.sites.append(route)
+        service.replaced_by = EDGE
     return bool(sites)
 
 
@@ -113,7 +120,8 @@ def cause_of_tls(service: Service, settings: dict[str, str]) -> str:
         has_names = "Caddyfile" in path and not all(map(CADDY_PLAIN.fullmatch, caddy_addresses(filled(text, service))))
         if has_names or TLS_SETTINGS.search(without_comments(text)):
             return f"{path} turns on its own HTTPS"
-    if any(port.number in (443, 8443) or port.outer == 443 for port in service.published):
+    is_read = any(re.search(r"\b(listen|reverse_proxy)\s", text) for text in settings.values())
+    if not is_read and any(port.number in (443, 8443) or port.outer == 443 for port in service.published):
         return "It publishes a usual port of HTTPS"
     return ""
 
@@ -129,18 +137,31 @@ def route_host_names(service: Service, stack: Stack, target: Target) -> None:
         if not (unreal := UNREAL.fullmatch(host)) and host not in (*taken, target.domain):
             service.entry["routes"].append({"host": host, "path": "/"})
         elif unreal and unreal[1] not in ("", "www"):
-            service.note(WayIn(f"Its site {host} has no public name. Give it one in its settings, and in routes."))
+            service.note(WayIn(f"Its site {host} needs a public name with a certificate. Then add it to routes."))
 
 
 def note_own_tls(service: Service, _stack: Stack, target: Target) -> None:
     if not service.published and not service.entry.get("routes"):
         return
-    settings = settings_of(service, target)
-    if cause := cause_of_tls(service, settings):
+    if cause := cause_of_tls(service, settings_of(service, target)):
         effect = "The edge has the certificates and sends plain HTTP, so a redirect to HTTPS becomes a loop."
         advice = f"Let it serve plain HTTP for the hosts in its routes, or leave it out with --skip {service.name}."
         service.note(Urgent(f"{cause}. {effect} {advice}"))
-    for path, text in settings.items():
-        if OWN_SCHEME.search(without_comments(text)):
-            advice = "Write $http_x_forwarded_proto, or the application takes visitors' requests for plain HTTP."
-            service.note(f"{path} sets X-Forwarded-Proto to $scheme, which is http behind the edge. {advice}")
+
+
+def pass_scheme_on(service: Service, stack: Stack, target: Target) -> None:
+    """Behind the edge nginx's $scheme is http, so its settings are mounted with the edge's header in its place."""
+    for path, text in settings_of(service, target).items():
+        if not (found := OWN_SCHEME.search(without_comments(text))):
+            continue
+        old, new, place = found[0], found[0].replace("$scheme", "$http_x_forwarded_proto"), path
+        context = builds.context_of(service, target.root)
+        # The copy of a file that the build edits would undo that.
+        if service.copied and context and not re.search(r"\b(sed|envsubst)\b", service.dockerfile):
+            for place in [each for each, name in service.copied.files.items() if name == path]:
+                mounts.add_file(context / path, place, service, stack, target)
+        if isinstance(content := service.entry.get("files", {}).get(place), Template):
+            service.put("files", place, Template(f"{content.removesuffix(' }}')} | replace('{old}', '{new}') }}}}"))
+            service.remark(f"{place} is mounted with `{new}`.")
+        else:
+            service.note(f"{path} has `{old}`, which is http behind the edge. Write `{new}`.")

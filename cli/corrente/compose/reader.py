@@ -233,12 +233,18 @@ def read(
     stack.secret_values = secret_values_of(stack.services, interpolation.used)
     if places := ", ".join(sorted(interpolation.unset)):
         stack.notes.append(f"A variable that is not set counts as empty, as in Compose. There is one in {places}.")
-    for place in sorted(interpolation.commented):
-        stack.notes.append(f"{place} ends before its #. Compose takes that comment for the value: quote it to keep it.")
+    if places := ", ".join(sorted(interpolation.commented)):
+        stack.notes.append(
+            f"{places} ends before its #. Compose takes that comment for the value: quote it to keep it."
+        )
     if inherited := sorted({name for name, _value in interpolation.used if name in shell}):
         stack.notes.append(f"Taken from your shell: {', '.join(inherited)}.")
     if isinstance(networks := document.get("networks"), dict):
-        for name in (name for name, keys in networks.items() if isinstance(keys, dict) and keys.get("external")):
+        for name in (
+            name
+            for name, keys in networks.items()
+            if isinstance(keys, dict) and keys.get("external", "false") != "false"
+        ):
             # That of a proxy only brought visitors.
             note = Remark if re.search("traefik|proxy", f"{name} {document['services']}") else str
             stack.notes.append(note(f"The network {name} is external. Its other containers can no longer be reached."))

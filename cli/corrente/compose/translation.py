@@ -49,6 +49,7 @@ AFTER_ROUTES: dict[str, Step] = {
     "build arguments": build_variables.arguments,
     "files": local_addresses.note_texts,
     "settings of TLS": proxies.note_own_tls,
+    "headers": proxies.pass_scheme_on,
     "links or networks": links.connect,
     "host names": links.aliases,
     "volumes": source_code.note_volumes,
@@ -56,7 +57,7 @@ AFTER_ROUTES: dict[str, Step] = {
 }
 NOT_NEEDED = re.compile(
     r"(restart|container_name|networks|logging|pull_policy|cap_drop|healthcheck|x-[^.]*|tty|stdin_open|develop|labels"
-    r"|deploy\.restart_policy)(\.|$)"
+    r"|deploy\.(restart_policy|mode|update_config|resources\.reservations\.(cpus|memory)))(\.|$)"
 )
 # Where the keys of an entry come from.
 COMPOSE_KEYS = {own: key.partition(".")[0] for key, owns in BECOMES.items() for own in owns}
@@ -65,6 +66,8 @@ COMPOSE_KEYS = {own: key.partition(".")[0] for key, owns in BECOMES.items() for 
 def note_rest(service: Service) -> None:
     if service.rest.get("restart") == "no" and not service.entry.get("once"):
         service.note("The platform restarts it when it ends. If it runs once, add `once: true`.")
+    if service.rest.get("security_opt") == ["no-new-privileges:true"]:
+        service.take("security_opt")
     if unknown := [key for key in leaves(service.rest) if not NOT_NEEDED.match(key)]:
         service.note(f"Not translated: {', '.join(unknown)}.")
 

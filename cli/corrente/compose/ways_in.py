@@ -60,11 +60,9 @@ def note_all(stack: Stack, target: Target) -> None:
         note_ports(service, stack)
         note_folders(service, stack)
     note_hosts(stack, target)
-    if any(service.entry.get("routes") or (service.is_own and service.published) for service in stack.apps):
-        return
     for service in stack.apps:
-        is_told = any(isinstance(note, WayIn) for note in service.notes)
-        is_server = builds.exposed(service) and "command" not in service.entry
-        if service.is_own and not is_told and ("port" in service.entry or is_server):
-            advice = "If a proxy outside the file led to it, give it `port` and `routes: [/]`."
-            service.note(WayIn(f"It has no route, and neither has any other service. {advice}"))
+        is_reached = service.is_needed or service.published or service.sites or service.entry.get("once")
+        is_server = "port" in service.entry or (builds.exposed(service) and "command" not in service.entry)
+        if service.is_own and is_server and not is_reached:
+            advice = "If a proxy outside the file led to it, give it `port` and `routes`."
+            service.note(WayIn(f"It has a port, and nothing in the file leads to it. {advice}"))

@@ -236,6 +236,9 @@ class Inventory:
             return self.templar.template(value)
         except Exception as error:  # filters and lookups raise anything
             undefined = re.search(r"'\w+' is undefined", str(error))
+            # The name under which `corrente` stores an application's secret.
+            if secret := re.search(r"'vault_\w+?__([A-Z][A-Z0-9_]*)' is undefined", str(error)):
+                return Unresolved(f"{secret[0]}. Set it with `corrente secrets set {secret[1]} --app APP`")
             return Unresolved(undefined[0] if undefined else type(error).__name__)
 
     def outer(self, value: t.Any) -> t.Any:

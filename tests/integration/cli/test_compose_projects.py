@@ -69,4 +69,4 @@ def test_init_merges_files_and_validation_asks_for_the_withheld_secrets(tmp_path
     assert list(apps) == ["orders"] and apps["orders"]["image"] == "team/orders:7"
     assert "api.shop.example.org" in shown
     status, refusal = machine.run(CORRENTE, "playbook", "validate", "-e", "validate_online=false")
-    assert status and "Run `corrente secrets set SIGNING_KEY --app orders`" in " ".join(refusal.split()), refusal
+    assert status and "`corrente secrets set SIGNING_KEY --app" in " ".join(refusal.split()), refusal

@@ -218,7 +218,7 @@ CASES = {
             "web.port": 81,
             "web.routes": [{"host": "a.example.org", "path": "/"}, {"host": "b.example.org", "path": "/"}],
         },
-        "routes a.example.org to web",
+        "routes: a.example.org, b.example.org",
     ),
     "a Caddy with a login": (caddy("more"), {"web.routes": None}, "Caddyfile turns on its own HTTPS"),
     "a Caddy without TLS": (caddy("plain"), {"proxy.routes": ["/", {"host": "a.example.org", "path": "/"}]}, "!HTTPS"),
@@ -233,7 +233,7 @@ CASES = {
     "a proxy's own scheme": (
         ["web: {image: nginx, ports: ['80:80'], volumes: ['./scheme.conf:/a.conf']}"],
         {},
-        "sets X-Forwarded-Proto to $scheme",
+        "/a.conf is mounted with `X-Forwarded-Proto $http_x_forwarded_proto`",
     ),
     "a service that only an image names": (
         [

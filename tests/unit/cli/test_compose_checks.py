@@ -166,6 +166,7 @@ RANDOM = "q8Zr2LmX9vB4nT7kW1sYd3"
     [
         ("hush", ".env", False, "`corrente secrets set KEY --app a --app b`"),
         ("hush", ".env.example", False, "`corrente secrets set KEY --app a --app b`"),
+        ("hush", ".env.production.example", False, "`corrente secrets set KEY --app a --app b`"),
         ("hush", "other", True, "found nothing"),
         ("change-me", "other", False, "`corrente secrets set KEY --app a --app b`"),
         (RANDOM, ".env", True, "Whoever can read .env in Git knows KEY"),

@@ -5,6 +5,7 @@ import json
 import random
 import re
 
+import jinja2
 import pytest
 from plays import REPOSITORY, write_files
 
@@ -16,7 +17,7 @@ DOMAIN = "{{ platform_domain }}"
 NOTHING = "has found nothing"
 FILES = {
     "Dockerfile": "FROM python\nCOPY . .",
-    "nginx.conf": "server { server_name shop.org www.shop.org example.com api.localhost; proxy_pass http://web:81; }",
+    "nginx.conf": "server { listen 80; server_name shop.org www.shop.org example.com api.localhost; proxy_pass http://web:81; }",
 }
 
 
@@ -121,10 +122,16 @@ CASES = {
     "the sites of nginx": (
         [WEB, NGINX],
         {"front.routes": ["/", route(host="www.shop.org")], "web.strategy": None},
-        "1. front: Its site api.localhost has no public name",
+        "1. front: Its site api.localhost needs a public name",
     ),
-    "a proxy outside the file": (["web: {build: ., expose: [81]}"], {}, "1. web: It has no route, and neither"),
+    "a proxy outside the file": ([PUBLIC, "api: {build: ., expose: [81]}"], {}, "1. api: It has a port, and nothing in"),
     "a published database": (["db: {image: mysql, ports: ['3306:3306']}"], {}, "1. db: Nothing leads to its port 3306"),
+    "an idle port of HTTPS": ([WEB, NGINX.replace("'80:80'", "'80:80', '443:443'")], {}, "  2. Point these names"),
+    "keys without an effect here": (
+        ["job: {image: x, security_opt: ['no-new-privileges:true'], deploy: {resources: {reservations: {cpus: 1}}}}"],
+        {},
+        NOTHING,
+    ),
     "a worker": ([PUBLIC, "job: {build: .}"], {"job.singleton": True, "web.strategy": None}, NOTHING),
     "several workers": (["job: {build: ., scale: 2}"], {"job.singleton": None}, NOTHING),
     "a private server": (
@@ -164,6 +171,30 @@ CASES = {
 @pytest.mark.parametrize(("services", "wanted", "shown"), CASES.values(), ids=CASES)
 def test_cases(tmp_path, services, wanted, shown):
     check(imported(tmp_path, services), wanted, shown)
+
+
+def test_the_paths_of_a_caddy_become_routes(tmp_path):
+    caddyfile = """shop.org {
+        handle_path /api/* { reverse_proxy api:82 }
+        reverse_proxy /up api:82
+        handle {
+            reverse_proxy web:81
+        }
+    }"""
+    caddy = "front: {image: caddy, ports: ['80:80'], volumes: ['./Caddyfile:/etc/caddy/Caddyfile']}"
+    stack = imported(tmp_path, [WEB, "api: {build: .}", caddy], {"Caddyfile": caddyfile})
+    wanted = {"front": None, "web.routes": [route()], "api.routes": [route("/api/", strip=True), route("/up", exact=True)]}
+    check(stack, wanted, NOTHING)
+
+
+@pytest.mark.parametrize(("more", "is_changed"), [("", True), ("RUN sed -i s/a/b/ /etc/nginx/a.conf", False)])
+def test_a_built_nginx_passes_the_edges_scheme_on(tmp_path, more, is_changed):
+    files = {"Dockerfile": f"FROM nginx\nCOPY a.conf /etc/nginx/\n{more}", "a.conf": "set X-Forwarded-Proto $scheme;\n"}
+    stack = imported(tmp_path, [PUBLIC], files)
+    check(stack, {}, NOTHING if is_changed else "a.conf has `X-Forwarded-Proto $scheme`")
+    template = jinja2.Template(stack.apps[0].entry.get("files", {}).get("/etc/nginx/a.conf", ""))
+    text = template.render(inventory_dir=".", lookup=lambda _plugin, path, rstrip: files[path.rpartition("/")[2]])
+    assert text == "set X-Forwarded-Proto $http_x_forwarded_proto;\n" * is_changed
 
 
 def test_a_skipped_proxy_leaves_its_visitors_without_a_way_in(tmp_path):

@@ -64,7 +64,7 @@ EXPECTED = {
         {
             "orders.routes": [{"host": "api.{{ platform_domain }}", "path": "/"}],
             "orders.secrets": {
-                name: f"{{{{ vault_orders__{name} | mandatory('Run `corrente secrets set {name} --app orders`') }}}}"
+                name: f"{{{{ vault_orders__{name} }}}}"
                 for name in ("SIGNING_KEY", "ADMIN_PASSWORD")
             },
         },
