@@ -28,7 +28,7 @@ data:
 applications:
   run: >-
     pytest tests/e2e/one_host/test_people.py tests/e2e/one_host/test_updates.py tests/e2e/one_host/test_copies.py
-    tests/e2e/one_host/test_applications.py
+    tests/e2e/one_host/test_jobs.py tests/e2e/one_host/test_applications.py
   lane: one-host
   minutes: 11
   paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",

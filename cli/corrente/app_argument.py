@@ -9,6 +9,10 @@ import functools
 import click
 
 OPTION = "named_app"
+# For verbs that change several entries, and take APP off their arguments themselves.
+several_option = click.option(
+    "-a", "--app", "apps", metavar="APP", multiple=True, help="Repeat it for several. Default: the only one."
+)
 
 
 def is_application(parameter: click.Parameter) -> bool:

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.characters import character_name
@@ -14,7 +15,8 @@ BETWEEN = re.compile(r"(?:\s++|#.*+)*+")
 LINE = re.compile(
     r"""(?:export[ \t]++)? (?P<name>[\w.\[\]-]++) [ \t]*+
     (?: [=:] [^\S\n]*+
-        (?: '(?P<single>(?:\\[\s\S]|[^'\\]++)*+)' | "(?P<double>(?:\\[\s\S]|[^"\\]++)*+)" | (?!['"])(?P<bare>.*) ))?
+        (?: (?P<shell>'[^']*+'(?:(?:\\'|"'")'[^']*+')++)
+          | '(?P<single>(?:\\[\s\S]|[^'\\]++)*+)' | "(?P<double>(?:\\[\s\S]|[^"\\]++)*+)" | (?!['"])(?P<bare>.*) ))?
     [^\S\n]*+ (?:\#.*)? $""",
     re.VERBOSE | re.MULTILINE,
 )
@@ -26,7 +28,8 @@ ESCAPES = dict(zip('abfnrtv"\\$', '\a\b\f\n\r\t\v"\\$', strict=True))
 class Line(t.NamedTuple):
     """``value`` is None for a name alone. ``template`` is the value with `$$` for each `$` that is only text.
 
-    With ``drops_comment``, Compose would have taken the line's comment for a part of the value.
+    With ``drops_comment``, Compose would have taken the line's comment for a part of the value. One that
+    ``is_literal`` has single quotes.
     """
 
     name: str
@@ -34,6 +37,7 @@ class Line(t.NamedTuple):
     template: str
     number: int = 0
     drops_comment: bool = False
+    is_literal: bool = False
 
 
 def unescaped(text: str, escapes: t.Mapping[str, str]) -> str:
@@ -42,9 +46,10 @@ def unescaped(text: str, escapes: t.Mapping[str, str]) -> str:
 
 def line_of(match: re.Match[str]) -> Line:
     name = match["name"]
-    if match["single"] is not None:
-        value = unescaped(match["single"], {"'": "'"})
-        return Line(name, value, value.replace("$", "$$"))
+    if match["shell"] or match["single"] is not None:
+        # Compose refuses a shell's apostrophe, as in 'it'\''s'.
+        value = shlex.split(match["shell"])[0] if match["shell"] else unescaped(match["single"], {"'": "'"})
+        return Line(name, value, value.replace("$", "$$"), is_literal=True)
     if match["double"] is not None:
         return Line(name, unescaped(match["double"], ESCAPES), unescaped(match["double"], {**ESCAPES, "$": "$$"}))
     if match["bare"] is not None:
@@ -70,6 +75,11 @@ def fault_in(rest: str) -> str:
     return f"its name has {'a space' if following.isalnum() else character_name(following)}"
 
 
+def too_many(file: str) -> Failure:
+    cause = f"{file} has more than {MAX_VARIABLES:,} variables."
+    return Failure(cause, f"Accepted are at most {MAX_VARIABLES:,}. Check that it is the right file.")
+
+
 def parse(text: str, file: str) -> list[Line]:
     """No error quotes a line, which may have a secret."""
     text, position, number = re.sub(r"\r\n?", "\n", text), 0, 1
@@ -77,8 +87,7 @@ def parse(text: str, file: str) -> list[Line]:
     while (gap := BETWEEN.match(text, position)) and gap.end() < len(text):
         match, number = LINE.match(text, gap.end()), number + gap[0].count("\n")
         if len(lines) == MAX_VARIABLES:
-            cause = f"{file} has more than {MAX_VARIABLES:,} variables."
-            raise Failure(cause, f"Accepted are at most {MAX_VARIABLES:,}. Check that it is the right file.")
+            raise too_many(file)
         # The lines of a key in PEM would be taken for names, and shown.
         if not match or (match["bare"] or "").startswith("-----BEGIN") and "-----END" not in match["bare"]:
             advice = "Accepted is NAME=value. A value of several lines needs quotes at both ends."

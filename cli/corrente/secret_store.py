@@ -57,6 +57,12 @@ def application_of(inventory: Inventory, app: str | None, otherwise: str = "") -
     return names[0]
 
 
+def deployment_of(inventory: Inventory, apps: t.Sequence[str]) -> str:
+    """Returns the command that rolls out a change of these entries. Empty ``apps`` stand for the whole inventory."""
+    extended = [inventory.application(other, "extends").get("extends") for other in inventory.applications()]
+    return inventory.project.command(f"deploy {apps[0]}" if len(apps) == 1 and apps[0] not in extended else "deploy")
+
+
 def check_variable(key: str, name: str, value: str) -> None:
     try:
         spec.KEYS[key].read({name: value})
@@ -71,6 +77,7 @@ class Store:
         self.inventory = inventory
         self.changes: dict[str, str] = {}
         self.references_of = functools.cache(self._references_of)
+        self.lineage_of = functools.cache(self._lineage_of)
 
     @functools.cached_property
     def entries(self) -> Entries:
@@ -125,6 +132,33 @@ class Store:
                 cause = f"{name} has a ${{...}} of a service that {app} does not use, which validation refuses."
                 raise Failure(cause, "Add the service to `uses` first.")
         return variables.for_secrets(value, known)
+
+    def without_references(self, app: str, value: str) -> str:
+        """Returns a value without the ${...} that the platform fills in, and without the login that they form."""
+        known = self.references_of(app) if references.NAMED.search(value) else ()
+        filled = references.NAMED.sub(lambda match: "\0" if match[2] in known else match[0], value)
+        return re.sub(r"(//[^/:@]*)?:\0@|\0", "", filled)
+
+    def for_env(self, app: str, name: str, value: str) -> str:
+        """Escapes each ${...} but the references of the application. Raises Failure for one of another service."""
+        self.escaped(app, name, value)
+        known = self.references_of(app) if references.NAMED.search(value) else ()
+        return references.REFERENCE.sub(lambda match: match[0] if match[2] in known else f"${match[0]}", value)
+
+    def _lineage_of(self, app: str) -> list[str]:
+        """Returns an application, and the entries that it extends."""
+        return [app, *(self.inventory.view().bases_of(app) if self.inventory.application(app, "extends") else ())]
+
+    def owner_of(self, app: str, key: str, name: str) -> str:
+        """Returns the entry from which an application has a variable, if that has it in ``key``."""
+        for each in self.lineage_of(app):
+            if self.entries.has(each, "env", name) or self.entries.has(each, "secrets", name):
+                return each if self.entries.has(each, key, name) else ""
+        return ""
+
+    def written(self, app: str, key: str, name: str) -> str | None:
+        """Returns the text of an application's variable before templating."""
+        return self.entries.written(owner, key, name) if (owner := self.owner_of(app, key, name)) else None
 
     def set_secret(self, app: str, name: str, value: str) -> None:
         check_variable("secrets", name, value)

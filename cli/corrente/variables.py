@@ -10,6 +10,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import
 
 SECRET_NAME = re.compile(
     r"SECRET|PASSW|PASSPHRASE|PASSCODE|TOKEN|CREDENTIAL|PRIVATE|WEBHOOK|MNEMONIC"
+    r"|SENHA|SEGREDO|CREDENCIA|CONTRASE|KENNWORT|MOT_DE_PASSE|(?<![A-Z])(CHAVE|CLAVE)(?![A-Z])|(TOTP|PW)$"
     r"|(KEYS?|(?<!BY)(?<!COM)PASS|PWD|SALT|PEPPER|DSN|AUTH|_PW|_PSK)(?![A-Z])"
     r"|(COOKIE|JWT|HMAC|LICEN[CS]E|_PIN|_SEED|_SK|_PAT|(ACCESS|INVITE|ADMIN)_CODE)$",
     re.I,
@@ -32,6 +33,25 @@ SECRET_VALUE = re.compile(
 )
 TOKEN = re.compile(r"[A-Za-z0-9+]{20,}|[0-9a-f]{8}-[0-9a-f-]{27}")
 
+SWITCH = re.compile(r"|true|false|yes|no|on|off|none|null|[01]", re.I)
+SITE = r"(https?://)?[\w*.-]+(:\d+)?/?"
+# A name that ends in one of these words is harmless, if its value has the form beside them.
+HARMLESS = {
+    "PORT PORTA PUERTO TIMEOUT TTL INTERVAL DELAY MS SECONDS SECS MINUTES HOURS DAYS SIZE LENGTH LIMIT MAX MIN COUNT "
+    "WORKERS THREADS CONCURRENCY CONNECTIONS POOL RETRIES ROUNDS RATE LIFETIME EXPIRY UID GID": AMOUNT.pattern,
+    "ENV ENVIRONMENT AMBIENTE STAGE PROFILE PROFILES ACTIVE LEVEL MODE LANG LANGUAGE LOCALE TZ TIMEZONE ZONE REGION "
+    "CURRENCY DRIVER ENGINE BACKEND CONNECTION MAILER DISK STORE CHANNEL ADAPTER PROVIDER PROTOCOL SCHEME FORMAT "
+    "ENCODING CHARSET ALGORITHM MODULE TITLE LABEL": r"[a-z][a-z_/ ,.-]{0,63}(-?\d{1,3}[a-z]?)?",
+    "VERSION": r"v?\d[\w.+-]{0,15}",
+    "HOST HOSTS HOSTNAME SERVER DOMAIN DOMAINS DOMINIO URL URI ORIGIN ORIGINS ENDPOINT": rf"{SITE}([, ]+{SITE})*+",
+    "DIR DIRECTORY FOLDER ROOT FILE HOME": r"\.?(/[\w.-]+)++/?",
+    "APP_NAME PROJECT_NAME SITE_NAME DB_NAME DATABASE BUCKET": r"[\w -]{1,40}",
+}
+HARMLESS_FORMS = [
+    (re.compile(rf"(^|[_.-])({'|'.join(words.split())})$", re.I), re.compile(form, re.I))
+    for words, form in HARMLESS.items()
+]
+
 
 class Secret(str):
     """A text that belongs into the file of secrets."""
@@ -53,6 +73,12 @@ def looks_secret(name: str, value: str) -> bool:
     if SECRET_VALUE.search(value) or (SECRET_NAME.search(name) and not is_setting(name, value)):
         return True
     return any(not token.isalpha() for token in TOKEN.findall(value))
+
+
+def is_harmless(name: str, value: str) -> bool:
+    """Tells whether both the name and the value show that a variable is no secret. What is unknown is not harmless."""
+    is_known = any(names.search(name) and form.fullmatch(value) for names, form in HARMLESS_FORMS)
+    return bool(is_known or SWITCH.fullmatch(value)) and not looks_secret(name, value)
 
 
 def for_env(value: str) -> str:

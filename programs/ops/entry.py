@@ -20,6 +20,7 @@ VIEW = {
     "history": "overview",
     "logs": "logs",
     "members": "members",
+    "memory": "memory",
     "problems": "overview",
 }
 RUN = {
@@ -29,6 +30,8 @@ RUN = {
     "record": "one_off",
     "run": "one_off",
     "execute": "one_off",
+    "job_host": "jobs",
+    "run_job": "jobs",
     "db_member": "db",
     "db_open": "db",
     "db_shell": "db",

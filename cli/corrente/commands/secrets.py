@@ -14,17 +14,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import secret_owners
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import names_in
 from corrente import presets
+from corrente.app_argument import several_option
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
 from corrente.secret_names import OWN_TEMPLATES, ROTATION_STATE, Names
-from corrente.secret_store import Store, application_of, opened, users_of
+from corrente.secret_store import Store, application_of, deployment_of, opened, users_of
 from corrente.text import printable
 from corrente.user_text import read_stream
-
-app_option = click.option(
-    "-a", "--app", "apps", metavar="APP", multiple=True, help="Repeat it for several. Default: the only one."
-)
 
 
 def names_of(store: Store) -> Names:
@@ -98,8 +95,8 @@ def set_variable(store: Store, name: str, value: str) -> None:
         store.file.update({name: value})
 
 
-def say_next(project: Project, apps: list[str]) -> None:
-    click.echo(f"Run {project.command(f'deploy {apps[0]}' if len(apps) == 1 else 'deploy')} to roll it out.")
+def say_next(store: Store, apps: list[str]) -> None:
+    click.echo(f"Run {deployment_of(store.inventory, apps)} to roll it out.")
 
 
 @click.group()
@@ -116,7 +113,7 @@ def secrets_command() -> None:
 # Click's own errors would quote a value that was given as an argument.
 @secrets_command.command("set", context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
 @click.argument("name", metavar="[APP] NAME")
-@app_option
+@several_option
 @pass_project
 def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     """Store a secret. The value comes from a hidden prompt or from standard input.
@@ -156,12 +153,12 @@ def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
             affected.update(users.get(variable, ()))
     owners = ["the platform"] if not chosen and names.is_platforms(name) else sorted(affected)
     click.echo(f"Stored {name} in {os.path.relpath(store.file.path)}, for {', '.join(owners) or 'the inventory'}.")
-    say_next(project, chosen if affected == set(chosen) else [])
+    say_next(store, chosen if affected == set(chosen) else [])
 
 
 @secrets_command.command("unset", context_settings={"allow_extra_args": True})
 @click.argument("name", metavar="[APP] NAME")
-@app_option
+@several_option
 @pass_project
 def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     """Remove a secret from an application. Its value is deleted unless something else refers to it.
@@ -194,7 +191,7 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
         if unused := released - set(users):
             store.file.update(dict.fromkeys(unused))
     click.echo(f"Removed {name} from {', '.join(chosen) or 'the inventory'}.")
-    say_next(project, chosen)
+    say_next(store, chosen)
 
 
 @secrets_command.command("list")

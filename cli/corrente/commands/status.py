@@ -13,7 +13,7 @@ import typing as t
 
 import click
 
-from corrente import conditions, playbooks, text
+from corrente import conditions, memory_hints, playbooks, text
 from corrente.cache import layout_of
 from corrente.errors import Failure
 from corrente.layout import Layout, Tier
@@ -133,9 +133,10 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
     tiers = [tier for tier in tiers if tier.is_application or not tier.units]
     if not tiers:
         raise Failure(f"{name or 'The platform'} has no containers.", f"Run {project.command('status --full')}.")
-    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:
         asked = pool.submit(conditions.ask, project, layout)
         listed = pool.submit(unowned, project, layout)
+        hints = pool.submit(memory_hints.hints, project, layout, tiers)
         members, problems = survey(project, layout, tiers)
     faulty = list(dict.fromkeys(member.tier for member in members if member.state != HEALTHY))
     faults, notes = conditions.evaluate(project, asked.result(), tiers if name else None, layout.lock_hosts)
@@ -148,6 +149,8 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
         click.echo(text.table([heading, *map(row_of, members)]))
         for line in notes:
             click.echo(line)
+        for line in hints.result():
+            click.echo(text.printable(line))
         for line in listed.result():
             click.echo(f"No application has {line} any more. {project.command('status --full')} says what to do.")
     if faulty:

@@ -80,7 +80,8 @@ def test_values_arrive_unchanged(tmp_path, store):
     assert "`corrente deploy shop`" in shop.corrente("secrets set ODD", ODD)
     secrets = {"A_KEY": "027", "B_KEY": "no", "C_KEY": "12:30", "D_KEY": "[1]", "E_KEY": "#jinja2:hush", "F_KEY": "hush\n\n", "G_KEY": '{"a": 1}'}
     values = {**secrets, "TEXT": "{{ a }} ${B} $${C}\n", "VERSION": "1.10", "EMPTY": ""}
-    shown = shop.corrente("env import -", "".join(f"{name}='{value}'\n" for name, value in values.items()) + "SITE=localhost")
+    text = "".join(f"{name}='{value}'\n" for name, value in values.items()) + "SITE=localhost"
+    shown = shop.corrente("env import - --plain TEXT", text)
     assert f"Encrypted, in secrets: {', '.join(secrets)}\n" in shown
     assert shop.received() == {**values, "ODD": ODD, "SITE": "{domain}"}
     shop.corrente("secrets unset ODD")
