@@ -21,8 +21,6 @@ def add_argument(name: str, value: str, service: Service, stack: Stack, declared
     if stack.is_secret(name, value):
         service.note(f"The build needs {name}, which looks secret. If every visitor may read it, add it to build.args.")
         return
-    if isinstance(service.entry["build"], str):
-        service.entry["build"] = {"context": service.entry["build"]}
     written = service.entry["env"][name]
     service.entry["build"].setdefault("args", {})[name] = written if isinstance(written, Template) else value
     service.remark(f"The build needs {name}, so it is in build.args too.")
@@ -34,7 +32,7 @@ def arguments(service: Service, stack: Stack, _target: Target) -> None:
     """After the step for `environment`."""
     build, defaults = service.entry.get("build"), builds.declared_variables(service.dockerfile)
     declared = {name for word, name, _value in defaults if word == "ARG"}
-    given = dict(build.get("args", {})) if isinstance(build, dict) else {}
+    given = dict(build.get("args", {})) if build else {}
     for name, value in given.items():
         label = f"The build argument {name}"
         service.entry["build"]["args"][name] = local_addresses.public_value(name, value, service, stack, label)

@@ -22,11 +22,6 @@ PROXIES = re.compile(r"(nginx|caddy|httpd|haproxy|openresty|envoy|frankenphp)[\w
 MOST_FILES, LARGEST = 2000, 100_000
 
 
-def options_of(service: Service) -> dict[str, t.Any]:
-    given = service.rest.get("build")
-    return {"context": given} if isinstance(given, str) else {"context": ".", **given} if given else {}
-
-
 def context_of(service: Service, root: pathlib.Path) -> pathlib.Path | None:
     """Once its entry has `build`."""
     return root / build.context if (build := build_of(service)) else None
@@ -34,12 +29,7 @@ def context_of(service: Service, root: pathlib.Path) -> pathlib.Path | None:
 
 def build_of(service: Service) -> Build | None:
     """Once its entry has `build`."""
-    build = service.entry.get("build")
-    return Build(**build) if isinstance(build, dict) else Build(build) if build else None
-
-
-def shown(file: pathlib.Path, root: pathlib.Path) -> str:
-    return os.path.relpath(file, root)
+    return Build(**service.entry["build"]) if "build" in service.entry else None
 
 
 @functools.cache
@@ -67,7 +57,7 @@ def declared_variables(dockerfile: str) -> list[tuple[str, str, str]]:
 
 def instructions(service: Service) -> list[tuple[str, str]]:
     """Of the stage that is built, after those of the stages that it begins with. Empty without a Dockerfile."""
-    options, text = options_of(service), service.dockerfile
+    options, text = service.rest.get("build") or {}, service.dockerfile
     stages: dict[str, list[tuple[str, str]]] = {}
     stage: list[tuple[str, str]] = []
     for word, rest in re.findall(r"(?m)^[ \t]*([A-Za-z]+)[ \t]+(?:--platform\S+\s+)?(\S.*)", text):

@@ -41,8 +41,6 @@ def declared_text(declared: t.Mapping[str, t.Any], stack: Stack) -> Secret | Non
 
 
 def image(service: Service, stack: Stack, target: Target) -> None:
-    if isinstance(service.rest.get("build"), str):
-        service.rest["build"] = {"context": service.rest["build"]}
     if service.rest.get("build") is None:
         service.entry.update(image=service.image or None, hosts=target.hosts)
         return
@@ -75,7 +73,7 @@ def image(service: Service, stack: Stack, target: Target) -> None:
             build.setdefault("secrets", {})[options.get("target") or options["source"]] = content
     if not (stack.directory / context / build.get("dockerfile", "Dockerfile")).is_file():
         service.note(Urgent(f"There is no {build.get('dockerfile', 'Dockerfile')} in {build['context']}."))
-    service.entry.update(build=build if len(build) > 1 else build["context"], hosts=target.hosts)
+    service.entry.update(build=build, hosts=target.hosts)
 
 
 def words_of(given: t.Any, key: str, service: Service, stack: Stack) -> list[str]:

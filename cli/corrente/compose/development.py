@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import pathlib
 import re
 import typing as t
@@ -69,7 +70,7 @@ def fixed_settings(context: pathlib.Path, root: pathlib.Path) -> t.Iterator[str]
     for file, text in builds.sources(context).items():
         for pattern, cause in LINES.items() if file.suffix == ".py" else ():
             if re.search(pattern, text, re.MULTILINE):
-                yield f"{builds.shown(file, root)} {cause}"
+                yield f"{os.path.relpath(file, root)} {cause}"
 
 
 def texts_in_git(file: pathlib.Path) -> dict[pathlib.Path, str]:
@@ -100,7 +101,9 @@ def withhold_keys(stack: Stack, target: Target) -> None:
                 service.put("secrets", name, Template(f"{{{{ {variable_for(service.app, ['secrets', name])} }}}}"))
                 commands[name] = f"{commands.get(name, f'secrets set {name}')} --app {service.app}"
             elif known and is_random:
-                service.note(f"Whoever can read {builds.shown(known[0], target.root)} in Git knows {name}. Change it.")
+                service.note(
+                    f"Whoever can read {os.path.relpath(known[0], target.root)} in Git knows {name}. Change it."
+                )
     if commands:
         cause = "Placeholders, and passwords that are in Git, are not imported. A deployment needs new values"
         stack.notes.append(Urgent(f"{cause}: run {' and '.join(map(target.command, commands.values()))}."))

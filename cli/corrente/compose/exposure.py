@@ -25,11 +25,6 @@ def runs_own_code(service: Service) -> bool:
     return "command" in service.entry or any(os.path.splitext(name)[1] in builds.CODE for name in service.copied.files)
 
 
-def is_at_the_front(service: Service) -> bool:
-    """A web server, or a service for which the file has routes."""
-    return bool(service.sites or (builds.PROXIES.fullmatch(service.product) and service.published))
-
-
 def main_of(candidates: list[Service], stack: Stack) -> list[Service]:
     """In a file of finished images: the one at the port 80, or else the first of the maker who has the most."""
     counts = collections.Counter(maker_of(service.image) for service in stack.apps)
@@ -40,7 +35,10 @@ def main_of(candidates: list[Service], stack: Stack) -> list[Service]:
 
 def choose_own(stack: Stack) -> None:
     candidates = [each for each in stack.apps if not recipes.recipe_of(each) and not network.is_tool(each)]
-    own = [each for each in candidates if runs_own_code(each) or is_at_the_front(each)] or main_of(candidates, stack)
+    in_front = [
+        each for each in candidates if each.sites or (builds.PROXIES.fullmatch(each.product) and each.published)
+    ]
+    own = [each for each in candidates if runs_own_code(each) or each in in_front] or main_of(candidates, stack)
     makers = {maker_of(service.image) for service in own if service.image}
     settings = str([(service.environment, service.entry.get("build")) for service in own])
     ports = {int(address["port"] or 0) for address in routes.LOCAL_URL.finditer(settings)} - {0}

@@ -46,7 +46,7 @@ def describe(service: Service, stack: Stack) -> None:
     for other in stack.services:
         if service.image and other.image == service.image and other.rest.get("build"):
             service.rest.setdefault("build", copy.deepcopy(other.rest["build"]))
-    service.dockerfile = builds.dockerfile_of(builds.options_of(service), stack.directory)
+    service.dockerfile = builds.dockerfile_of(service.rest.get("build") or {}, stack.directory)
     service.instructions = builds.instructions(service)
     service.base = (
         next(iter(builds.arguments(service, "FROM")), "scratch") if service.rest.get("build") else service.image
@@ -98,7 +98,6 @@ def as_before_deploy(service: Service, stack: Stack) -> bool:
     for other in waiting_for(service, stack):
         other.after += [] if other is first else [first]
     service.replaced_by = f"before_deploy of {first.app}"
-    service.remark(f"Its command is before_deploy of {first.app}, and runs with the variables and mounts of that.")
     return True
 
 

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import re
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, service_keys
@@ -63,7 +64,7 @@ def collect_all(service: Service, stack: Stack, target: Target) -> None:
     # Builds often share one context, of which each copies its part. It has the settings of a proxy, too.
     copied = service.copied.sources if service.copied and not service.source_mounts else None
     for file, text in builds.sources(context).items() if context else ():
-        name = builds.shown(file, context or target.root)
+        name = os.path.relpath(file, context)
         is_of_a_proxy = re.search("(?i)nginx|caddy", name) and not re.search("(?i)nginx|caddy", service.dockerfile)
         if (not copied or name in copied) and not is_of_a_proxy:
             service.code[name] = telling_lines(text, hosts)

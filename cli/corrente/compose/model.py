@@ -195,11 +195,6 @@ class Stack:
     def directory(self) -> pathlib.Path:
         return self.file.parent
 
-    def add(self, service: Service) -> None:
-        self.services.append(service)
-        for name in service.host_names:
-            self.hosts.setdefault(name, service)
-
     @property
     def apps(self) -> list[Service]:
         return [service for service in self.services if service.app]

@@ -62,7 +62,7 @@ def add_file(source: pathlib.Path, path: str, service: Service, stack: Stack, ta
     relative = os.path.relpath(source, target.root)
     content: str = Secret(text)
     if stack.is_secret("", text) or not re.fullmatch(r"(?!\.\./)[\w./ -]+", relative):
-        service.remark(f"{path} is an encrypted copy of {relative}, and does not follow its changes.")
+        service.note(f"{path} is an encrypted copy of {relative}, and does not follow its changes.")
     else:
         content = Template(f"{{{{ lookup('file', inventory_dir ~ '/../../{relative}', rstrip=false) }}}}")
     service.put("files", path, {"content": content, "executable": True} if os.access(source, os.X_OK) else content)

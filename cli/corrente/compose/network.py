@@ -59,10 +59,11 @@ def ports_in(given: t.Any, service: Service) -> list[Port]:
     else:
         address, outer, target = ["", "", *given.rsplit(":", 2)][-3:]
     target = target.lower().removesuffix("/tcp")
+    if target == "443/udp":  # Browsers do without HTTP/3.
+        return []
     if not target or "/" in target or len(numbers_in(target)) > LONGEST_RANGE:
-        # The edge answers HTTPS itself.
-        say = service.remark if target == "443/udp" else lambda text: service.note(WayIn(text))
-        say(f"The port {target or '(empty)'} is left out. Accepted is TCP, {LONGEST_RANGE} ports in a range.")
+        advice = f"Accepted is TCP, {LONGEST_RANGE} ports in a range."
+        service.note(WayIn(f"The port {target or '(empty)'} is left out. {advice}"))
         return []
     first, is_public = numbers_in(outer)[0], address.strip("[]") in ("", "0.0.0.0", "::")
     return [Port(number, first and first + at, is_public) for at, number in enumerate(numbers_in(target))]

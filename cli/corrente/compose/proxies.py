@@ -15,7 +15,6 @@ from corrente.user_text import read_text
 from corrente.yaml_tree import Template
 
 EDGE = "the edge"
-WEB_SERVERS = re.compile(r"(nginx|caddy|httpd)[\w-]*")
 TLS_SETTINGS = re.compile(
     r"\blisten\s[^;\n]*\bssl\b|\b(return\s+30\d|rewrite\s+\S+)\s+['\"]?https://\$(host|server_name|http_host)"
     r"|\bSSLEngine\s+on|\bredirect\s+scheme\s+https|\bbind\s.*\bssl\b"
@@ -141,9 +140,7 @@ def route_host_names(service: Service, stack: Stack, target: Target) -> None:
 
 
 def note_own_tls(service: Service, _stack: Stack, target: Target) -> None:
-    if not service.published and not service.entry.get("routes"):
-        return
-    if cause := cause_of_tls(service, settings_of(service, target)):
+    if (service.published or service.sites) and (cause := cause_of_tls(service, settings_of(service, target))):
         effect = "The edge has the certificates and sends plain HTTP, so a redirect to HTTPS becomes a loop."
         advice = f"Let it serve plain HTTP for the hosts in its routes, or leave it out with --skip {service.name}."
         service.note(Urgent(f"{cause}. {effect} {advice}"))

@@ -126,8 +126,10 @@ def read_environment(service: Service, interpolation: Interpolation) -> None:
             service.environment[name] = interpolation.values[name] if value is None else value
 
 
-def service_of(name: str, keys: dict[str, t.Any]) -> Service:
-    service = Service(name, keys, keys=tuple(keys))
+def service_of(name: str, keys: Keys, lines: dict[str, int]) -> Service:
+    service = Service(name, keys, keys=tuple(keys), lines=lines)
+    if isinstance(keys.get("build"), str):
+        keys["build"] = {"context": keys["build"]}
     service.image = (service.take("image") or "").strip()
     service.depends_on = {other: dict(options or {}) for other, options in mapping(service.take("depends_on")).items()}
     service.host_names = {name, keys.get("container_name") or name, keys.get("hostname") or name}
@@ -220,8 +222,8 @@ def read(
     stack.keys, stack.defined, stack.later = tuple(document), tuple(defined), tuple(later)
     for name, keys in document["services"].items():
         with reading(name, "keys", lines[name]):
-            stack.add(service_of(name, keys))
-        stack.services[-1].lines = lines[name]
+            stack.services.append(service_of(name, keys, lines[name]))
+    stack.hosts = {name: service for service in reversed(stack.services) for name in service.host_names}
     stack.env_files.add(file)
     env_files = functools.cache(functools.partial(variables_in, interpolation))
     for service in stack.services:

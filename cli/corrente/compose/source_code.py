@@ -14,7 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.image_files import is_below
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import SourceMount, named
 from corrente import dotenv
-from corrente.compose import builds, copies, proxies
+from corrente.compose import builds, copies
 from corrente.compose.model import Service, Stack, Target, Urgent
 from corrente.errors import Failure
 from corrente.user_text import read_text
@@ -102,7 +102,7 @@ def note_mounts(service: Service, stack: Stack, target: Target) -> None:
                 service.note(Urgent(text))
         if (source := target.root / mount.source).is_dir():
             note_data(mount, source, service)
-            if not proxies.WEB_SERVERS.fullmatch(service.product):
+            if not service.product.startswith(("nginx", "caddy", "httpd")):
                 note_env_file(source, service, stack, target)
 
 

@@ -73,8 +73,7 @@ def use(service: Service, other: Service, database: str = "") -> bool:
 def check_name(store: Service, user: Service, name: str, stated: str) -> None:
     """No variable of the ``user`` names a database, so its code may. Its account reaches only the one of ``name``."""
     is_told = re.search(r"\$\{postgresql\.(\w*url|database)", " ".join(user.rewritten.values()))
-    is_client = f"${{{store.kind}." in " ".join(user.rewritten.values())
-    if store.kind in NAMES and is_client and name != stated and not (is_told and store.kind == "postgresql"):
+    if store.kind in NAMES and name != stated and not (is_told and store.kind == "postgresql"):
         store.hinder(f"no variable of {user.name} names its database, which is now {name}")
 
 
@@ -110,7 +109,6 @@ def buckets_of(store: Service, user: Service, first: Service) -> dict[str, t.Any
     named = {value for name, value in user.environment.items() if BUCKET_VARIABLE.match(name)}
     buckets = sorted(name for name in {*named, *store.buckets} if BUCKET.fullmatch(name))
     if buckets:
-        user.remark(f"It may use only the buckets in uses.s3.buckets: {', '.join(buckets)}.")
         return {"buckets": buckets}
     user.remark("No variable names a bucket, so it may use all. To limit that, list them, and remove uses.s3.access.")
     return {"buckets": [f"{first.app.replace('_', '-')}-files"], "access": "all"}

@@ -135,6 +135,8 @@ def translate(original: Stack, target: Target, choices: Choices) -> Stack:
         obstacles = found
     for service in stack.apps:
         service.entry = {key: service.entry[key] for key in spec.KEYS if key in service.entry}
+        if service.entry.get("build", {}).keys() == {"context"}:
+            service.entry["build"] = service.entry["build"]["context"]
         note_rest(service)
         check(service)
     return stack

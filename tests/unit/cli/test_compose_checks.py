@@ -225,7 +225,7 @@ KEYS = [
 ]
 SOURCES = [
     ("image", "x", {"image": CARRIED}),
-    ("build", "web", {"build": CARRIED}),
+    ("build", "web", {"build.context": CARRIED}),
     ("build", {"context": "web", "args": ["A=1", "KEY=hush"]}, {"build.context": CARRIED, "build.args.A": CARRIED, "build.args.KEY": DROPPED}),
 ]
 
