@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import fnmatch
+import functools
 import json
 import os
 import posixpath
@@ -60,11 +61,12 @@ def first_stage(base: str) -> Stage:
     return Stage(next((path for images, path in DIRECTORIES.items() if re.fullmatch(images, product)), "/"))
 
 
-def context_files(build: Build, root: str) -> dict[str, str]:
+@functools.cache
+def context_files(folder: str, dockerfile: str, root: str) -> dict[str, str]:
     """Raises ImageError."""
-    context, found = os.path.join(root, build.context), {}
-    rules = build_context.rules_for(context, os.path.join(context, build.dockerfile))
-    for name in mounted_files.project_files(build.context, root):
+    context, found = os.path.join(root, folder), {}
+    rules = build_context.rules_for(context, os.path.join(context, dockerfile))
+    for name in mounted_files.project_files(folder, root):
         if not build_context.is_ignored(name, rules):
             found[f"/{name}"] = name
     return found
@@ -72,7 +74,7 @@ def context_files(build: Build, root: str) -> dict[str, str]:
 
 def image_of(dockerfile: str, build: Build, root: str) -> Stage:
     """What RUN creates or moves is not known. Raises ImageError."""
-    context, stage, stages = context_files(build, root), Stage(), dict[str, Stage]()
+    context, stage, stages = context_files(build.context, build.dockerfile, root), Stage(), dict[str, Stage]()
     values = {name: value.strip("\"'") for _word, name, value in builds.declared_variables(dockerfile)}
     values.update(build.args)
     count = 0

@@ -101,9 +101,7 @@ def withhold_keys(stack: Stack, target: Target) -> None:
                 service.put("secrets", name, Template(f"{{{{ {variable_for(service.app, ['secrets', name])} }}}}"))
                 commands[name] = f"{commands.get(name, f'secrets set {name}')} --app {service.app}"
             elif known and is_random:
-                service.note(
-                    f"Whoever can read {os.path.relpath(known[0], target.root)} in Git knows {name}. Change it."
-                )
+                service.note(f"Whoever can read {known[0].name} in Git knows {name}. Change it.")
     if commands:
         cause = "Placeholders, and passwords that are in Git, are not imported. A deployment needs new values"
         stack.notes.append(Urgent(f"{cause}: run {' and '.join(map(target.command, commands.values()))}."))

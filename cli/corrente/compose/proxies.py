@@ -127,7 +127,7 @@ def cause_of_tls(service: Service, settings: dict[str, str]) -> str:
 
 def route_host_names(service: Service, stack: Stack, target: Target) -> None:
     """Gives a proxy that stays a route for each of its sites."""
-    names = []
+    names: list[str] = []
     for path, text in settings_of(service, target).items() if service.entry.get("routes") else ():
         text = re.sub(r"\$\{(\w+)\}", lambda used: service.environment.get(used[1], ""), filled(text, service))
         names += caddy_addresses(text) if "Caddyfile" in path else SERVER_NAMES.findall(text)

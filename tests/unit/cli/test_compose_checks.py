@@ -184,9 +184,8 @@ def test_a_key_that_can_be_guessed_is_not_imported(tmp_path, value, committed, i
 
 
 def test_a_private_database_keeps_its_password_and_the_site_does_not_share_it(tmp_path):
-    lines = database(
-        "DB_HOST=db, DB_PASSWORD=changeme, ADMIN_PASSWORD=changeme", "{image: mysql, environment: [MYSQL_PASSWORD=changeme]}"
-    )
+    server = "{image: mysql, environment: [MYSQL_PASSWORD=changeme]}"
+    lines = database("DB_HOST=db, DB_PASSWORD=changeme, ADMIN_PASSWORD=changeme", server)
     wanted = {"web.secrets.DB_PASSWORD": "changeme", "db.secrets.MYSQL_PASSWORD": "changeme"}
     check(tmp_path, lines, wanted, "run `corrente secrets set ADMIN_PASSWORD --app web`.")
 

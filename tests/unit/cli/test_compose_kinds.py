@@ -63,10 +63,7 @@ EXPECTED = {
     "redirect-on-other-router": (
         {
             "orders.routes": [{"host": "api.{{ platform_domain }}", "path": "/"}],
-            "orders.secrets": {
-                name: f"{{{{ vault_orders__{name} }}}}"
-                for name in ("SIGNING_KEY", "ADMIN_PASSWORD")
-            },
+            "orders.secrets": {name: f"{{{{ vault_orders__{name} }}}}" for name in ("SIGNING_KEY", "ADMIN_PASSWORD")},
         },
         "routes: api.shop.example.org.\n  3. orders: It goes public with settings for development: STAGE.",
     ),
