@@ -21,7 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.loc
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 from corrente.errors import Failure
-from corrente.images import described_source, locked_name, with_docker, with_tag
+from corrente.images import described_source, locked_name, show_warning, with_docker, with_tag
 from corrente.inventory import Inventory
 
 
@@ -107,7 +107,7 @@ def built(inventory: Inventory, app: str, preview_store: str = "") -> Choice:
             store = images_fetch.tested_store(str(project.directory), name, revision.content, destination)
         # Without the commit's tag, which production may have.
         earlier = str(project.directory / images.STORE)
-        source = images_fetch.Source(name, f"build:{build.context}", build, earlier=earlier)
+        source = images_fetch.Source(name, f"build:{build.context}", build, show=show_warning, earlier=earlier)
         given = source, store, str(project.root), destination, access_in(view)
         digest = with_docker(inventory, lambda: images_fetch.store_local(*given))
     except ImageError as error:

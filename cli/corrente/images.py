@@ -85,6 +85,13 @@ def with_docker(inventory: Inventory, work: t.Callable[[], Result]) -> Result:
     return work()
 
 
+def show_warning(_work: str, line: str) -> None:
+    """Prints a line of a build if the user has to see it."""
+    if line.startswith(WARNING):
+        STATUS.clear()
+        click.echo(printable(line), err=True)
+
+
 def lock(inventory: Inventory, update: list[str], app: str, again: list[str], before: t.Callable[[], None]) -> bool:
     """Does what playbooks/images.yml does, and calls ``before`` ahead of each build. Returns whether it has changed."""
     view = inventory.view("", "registry")
@@ -95,9 +102,7 @@ def lock(inventory: Inventory, update: list[str], app: str, again: list[str], be
 
             def show(work: str, line: str) -> None:
                 before()
-                if line.startswith(WARNING):
-                    STATUS.clear()
-                    click.echo(printable(line), err=True)
+                show_warning(work, line)
                 STATUS.show(work, line)
 
             return bool(lock_images(view, arguments, show=show)["changed"])

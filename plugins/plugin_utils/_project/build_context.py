@@ -60,14 +60,19 @@ def may_have_exceptions(folder: str, rules: t.Sequence[Rule]) -> bool:
     return any(start.startswith(f"{folder}/") or f"{folder}/".startswith(start) for start in starts)
 
 
-def names_in(context: pathlib.Path, rules: t.Sequence[Rule], folder: str = "") -> list[str]:
-    """A directory comes before its files."""
+def names_in(
+    context: pathlib.Path,
+    rules: t.Sequence[Rule],
+    folder: str = "",
+    wanted: t.Callable[[str, bool], bool] = lambda _name, _is_folder: True,
+) -> list[str]:
+    """A directory comes before its files. One that is not ``wanted`` is not entered."""
     found = []
     for entry in sorted(os.scandir(context / folder), key=lambda each: each.name):
         name, inside = posixpath.join(folder, entry.name), []
         ignored = is_ignored(name, rules)
         if entry.is_dir(follow_symlinks=False) and (not ignored or may_have_exceptions(name, rules)):
-            inside = names_in(context, rules, name)
+            inside = names_in(context, rules, name, wanted) if wanted(name, True) else []
         if inside or (not ignored and (entry.is_symlink() or entry.is_dir() or entry.is_file())):
             found += [name, *inside]
     return found
@@ -90,6 +95,10 @@ def rules_for(context: str, dockerfile: str) -> list[Rule]:
     return [*rules_of(text_of(own if os.path.isfile(own) else f"{context}/.dockerignore")), rule_of(f"**/{STATE}")]
 
 
+def unreadable(error: OSError) -> ImageError:
+    return ImageError(f"{error.filename} cannot be read ({error.strerror}). Add it to .dockerignore")
+
+
 def listed(context: str, dockerfile: str) -> tuple[list[Json], dict[str, pathlib.Path]]:
     """The entries below `context/` and `recipe/`, and a file for each digest. Raises ImageError."""
     root, rules = pathlib.Path(context).resolve(), rules_for(context, dockerfile)
@@ -98,5 +107,5 @@ def listed(context: str, dockerfile: str) -> tuple[list[Json], dict[str, pathlib
         paths.update({f"context/{name}": root / name for name in names_in(root, rules)})
         entries = [entry_of(name, path) for name, path in paths.items()]
     except OSError as error:
-        raise ImageError(f"{error.filename} cannot be read ({error.strerror}). Add it to .dockerignore") from None
+        raise unreadable(error) from None
     return entries, {entry["digest"]: paths[entry["path"]] for entry in entries if "digest" in entry}

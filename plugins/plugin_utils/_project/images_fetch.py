@@ -20,13 +20,13 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
 from ansible_collections.novacorrente.platform.plugins.module_utils._images import layers
-from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import TIMEOUT, Job
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.building import TIMEOUT, WARNING, Job
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.layouts import Stored
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError, image_of, inspect
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.registries import at_registry
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import builders, images
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_sources, builders, images
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 
 DOCKERFILES = os.path.join(os.path.dirname(ROLES), "images")
@@ -85,6 +85,10 @@ def build(source: Source, store: str, base: str, destination: images.Destination
     show = source.showing("Building")
     if host := builders.chosen(destination):
         show = functools.partial(source.show, f"Building {source.name} on {host.name}")
+    if left_out := build_sources.checked(wanted, context, dockerfile, build_sources.files_in(context)).left_out:
+        show(WARNING + build_sources.notice_of(left_out))
+        build_sources.copy_without(left_out, context, dockerfile, layout.with_name("context"))
+        context = str(layout.with_name("context"))
     # The image's own earlier builds come last, and win: its repository has those layers.
     earlier = pathlib.Path(source.earlier or store)
     known = layers.known_layers([*sorted(earlier.glob("[!.]*-*")), *earlier.glob(f"{source.name}-*")])

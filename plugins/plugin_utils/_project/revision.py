@@ -13,11 +13,14 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_context
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import (
+    build_context,
+    build_sources,
+    checkout_gaps,
+)
 
 # The lock file is there, so each build would change its own input.
 INVENTORIES = "inventories"
-UNVERSIONED = (".git", ".venv", "__pycache__", "node_modules")
 
 
 class Revision(t.NamedTuple):
@@ -29,18 +32,6 @@ class Revision(t.NamedTuple):
 
 class SourceBuild(Build):
     """A dictionary in registry_sources. Several may share a context, so only the files that Docker gets count."""
-
-
-def files_in(folder: str) -> list[str]:
-    """Those that Git does not ignore."""
-    found = []
-    listed = git(folder, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
-    names = {name for name in listed if name not in ("", "./")} or set(os.listdir(folder)) - set(UNVERSIONED)
-    for name in sorted(names):
-        path = os.path.normpath(os.path.join(folder, name))
-        # Git lists a submodule as a directory.
-        found += files_in(path) if os.path.isdir(path) and not os.path.islink(path) else [path]
-    return found
 
 
 def content_of(path: str) -> str:
@@ -68,11 +59,14 @@ def revision_of(build: Build, base: str) -> Revision:
     context = os.path.realpath(os.path.join(base, build.context))
     dockerfile = os.path.realpath(os.path.join(context, build.dockerfile))
     if not os.path.isfile(dockerfile):
+        name = os.path.relpath(dockerfile, os.path.realpath(base))
+        checkout_gaps.refuse_gaps(base, lambda path, _is_folder: f"{name}/".startswith(f"{path}/"))
         place = "registry_sources" if isinstance(build, SourceBuild) else "the application's key build"
         raise ImageError(f"There is no {build.dockerfile} in {context}. Correct {place}.")
     inventories = os.path.relpath(os.path.realpath(os.path.join(base, INVENTORIES)), context)
-    contents = {}
-    for path in [dockerfile, *files_in(context)]:
+    contents, known = {}, build_sources.files_in(context)
+    copied = [os.path.join(context, name) for name in build_sources.checked(build, context, dockerfile, known).counted]
+    for path in [dockerfile, *known, *copied]:
         name = os.path.relpath(path, context)
         if not name.startswith(f"{inventories}/"):
             contents[name] = content_of(path)

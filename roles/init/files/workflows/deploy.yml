@@ -29,6 +29,8 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
+          lfs: true
+          submodules: recursive
       - name: Choose the environments
         id: plan
         run: python3 tools/ci_decide.py plan

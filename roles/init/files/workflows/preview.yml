@@ -41,6 +41,8 @@ jobs:
         with:
           ref: ${{ steps.plan.outputs.commit }}
           path: .pull-request
+          lfs: true
+          submodules: recursive
           persist-credentials: false
       - name: Build and push the image
         id: build
