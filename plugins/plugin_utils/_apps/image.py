@@ -11,6 +11,7 @@ import hashlib
 import json
 import os
 import pathlib
+import re
 import subprocess
 import typing as t
 
@@ -41,10 +42,18 @@ class ImageConfig:
     ports: t.Sequence[int] = ()
 
 
+def parsed(reference: str) -> Image | None:
+    return parse_image(reference) or parse_image(f"docker.io/{'' if '/' in reference else 'library/'}{reference}")
+
+
 def image_of(reference: str) -> Image:
     """Reads a reference as Docker does: without a registry it is at Docker Hub."""
-    found = parse_image(reference) or parse_image(f"docker.io/{reference}" if "/" in reference else f"docker.io/library/{reference}")
+    found = parsed(reference)
     if found is None:
+        name, version = re.split(r"(?=(?::[^:/]*)?(?:@.*)?$)", address := reference.rpartition("://")[2], maxsplit=1)
+        if parsed(meant := name.lower() + version):
+            rule = "name has only small letters" if address == reference else "name is no URL"
+            raise ImageError(f"an image's {rule}, as in {meant}")
         raise ImageError("it is not a reference of the form [registry/]name[:tag][@sha256:digest]")
     return found
 

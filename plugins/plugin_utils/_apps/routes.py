@@ -44,6 +44,7 @@ class Request(Content):
 PATH = v.matching(r"/|(/(?!\.\.?(/|$))[A-Za-z0-9._~@:+,=-]+)+/?", "a path such as /api/, of letters, digits and ._~@:+,=-")
 HOST = v.matching(rf"(\*\.(?=.*\.))?{v.HOST_NAME}", "a host name without a port, which may begin with *.")
 TARGET = v.matching(rf"{v.HOST_NAME}|(https?://[A-Za-z0-9.-]+(:\d+)?|(?=/))(/[A-Za-z0-9._~%/@:+,=-]*)?", "a host name, a URL or a path, without a query")
+URL = re.compile(r"(?:https?://)?([\w*-]+(?:\.[\w-]+)+)(?::\d+)?(/\S*)?")
 # Stands for * in the platform's own requests.
 ANY_LABEL = "www"
 
@@ -99,6 +100,10 @@ KEYS = v.record(
 def route(value: t.Any) -> Route:
     if value is None or value == {}:
         raise Problem("", value, "is not a route", "a path, or a dictionary with host, path or both")
+    if isinstance(value, str) and (url := URL.fullmatch(value)):
+        host = f'"{url[1].lower()}"' if "*" in url[1] else url[1].lower()
+        path = f", path: {url[2]}" if url[2] not in (None, "/") else ""
+        raise Problem("", value, "is not a path", f"a dictionary for a host name: {{host: {host}{path}}}")
     found: Route = KEYS(value if isinstance(value, t.Mapping) else {"path": path_of(value)})
     # A variable that is empty by mistake must not open the route.
     if isinstance(value, t.Mapping) and "allow" in value and not found["allow"]:

@@ -81,6 +81,7 @@ FORMATS = {
     "word": Format("letters, digits and . _ - + : / @ = , * ? [ ]", matching(r"[\w.+:/@=,*?\[\]-]*")),
     "name": Format("letters, digits and . _ - @", matching(r"[\w.@-]+")),
     "identifier": Format("letters, digits and _", matching("[A-Za-z0-9_]+")),
+    "email": Format("an e-mail address without a name, such as team@example.org", each_matching(r"[\w.+'-]+@[\w.-]+")),
     "no_quotes": Format("a text on one line, without double quotes", matching('[^"]*')),
     "path": Format("an absolute path of letters, digits and . _ - + @ = /", matching(r"/[\w.+@=/-]*")),
     "mount": Format("an absolute path without a colon", matching("/[^:]*")),

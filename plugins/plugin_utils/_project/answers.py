@@ -18,6 +18,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.misfits import RESERVED
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, layout, typed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.extras import EXTRAS
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.names import LOCAL_ENDINGS
 
 NAME = (r"(?=.{1,32}$)[a-z][a-z0-9]*(-[a-z0-9]+)*", "at most 32 small letters, digits and hyphens, beginning with a letter")
 # Patterns and their descriptions. None of them lets through a character that YAML, Jinja or a shell would interpret.
@@ -55,7 +56,7 @@ BACKUP_KEYS = ("backup_access_key", "backup_secret_key")
 SECRETS = (*BACKUP_KEYS, "alert_chat")
 LETS_ENCRYPT = "https://acme-v02.api.letsencrypt.org/directory"
 # No public authority issues for these: RFC 2606, 6761, 6762 and 8375.
-PRIVATE_DOMAIN = re.compile(r"(^|\.)(test|example|invalid|localhost|local|internal|home\.arpa|example\.(com|net|org))$")
+PRIVATE_DOMAIN = re.compile(rf"(^|\.)(test|example|{LOCAL_ENDINGS}|example\.(com|net|org))$")
 NEW_USER = "deploy"
 SHORTEST_BUCKET = 3
 USUAL_PREFIX = 24

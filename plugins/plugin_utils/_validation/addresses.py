@@ -11,6 +11,7 @@ from __future__ import annotations
 import collections
 import functools
 import ipaddress
+import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
@@ -19,6 +20,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.vip_advice import WAYS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, show
 
+SSH_ADDRESS = re.compile(r"(?:ssh://)?(?:(?P<user>[\w.-]+)@)?(?P<host>[\w.-]+|\[[\w:]+\])(?::(?P<port>\d+))?")
 OPEN_TO_ALL = "Remove that network: it opens the databases to everybody. If the controller's address changes, set platform_ssh_tunnel: true."
 
 
@@ -28,6 +30,23 @@ def as_address(value: t.Any) -> ipaddress.IPv4Address | None:
         return ipaddress.IPv4Address(str(value)) if isinstance(value, str) else None
     except ValueError:
         return None
+
+
+def check_ssh_addresses(findings: Findings, raw: Hosts) -> bool:
+    """Reports an ansible_host with a login or a port, which SSH takes for a part of the name. Returns whether any has.
+
+    Many defaults follow from it, so they would each get a finding.
+    """
+    found = False
+    for host, values in raw.items():
+        parts = SSH_ADDRESS.fullmatch(str(values.get("ansible_host", "")))
+        if parts and parts["host"] != parts[0]:
+            given = {f"ansible_{key}": part.strip("[]") for key, part in parts.groupdict().items() if part}
+            fix = f"Write {', '.join(f'{name}: {part}' for name, part in given.items())}."
+            fields = {"variable": "ansible_host", "value": show(parts[0]), "accepted": "only an address or a DNS name"}
+            findings.add("ADDRESS_INVALID", f"ansible_host of {host} is no address.", host, fix=fix, **fields)
+            found = True
+    return found
 
 
 def check_addresses(findings: Findings, hosts: Hosts, edges: t.Container[str]) -> None:

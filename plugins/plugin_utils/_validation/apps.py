@@ -162,6 +162,7 @@ def check_app_images(findings: Findings, images: t.Mapping[str, t.Mapping[str, l
         work[reference] = lambda reference=reference, access=access: image_problem(reference, access, listed, online)
     for reference, (code, problem) in together(work, 8).items():
         accepted = "an image that the controller and the hosts can pull, with a login in docker_registry_logins where its registry wants one"
+        accepted = "a reference such as ghcr.io/team/shop:1.4" if code == "IMAGE_FORMAT" else accepted
         for name, hosts in images[reference].items() if code else ():
             report(findings, spec.AppProblem(name, "image", reference, problem, accepted, code), hosts)
 

@@ -80,7 +80,7 @@ CODES: dict[str, Code] = {
     "NETWORK_INVALID": Code(ERROR, False, "A network is not in CIDR form."),
     "NETWORK_OVERLAP": Code(ERROR, True, "The containers' address pool overlaps with addresses in use."),
     "OPERATIONS_NETWORKS_EMPTY": Code(WARNING, False, "No network of operators is given, and the controller does not use the SSH tunnel."),
-    "DOMAIN_INVALID": Code(ERROR, False, "The public name is not a fully qualified host name."),
+    "DOMAIN_INVALID": Code(ERROR, False, "The public name is no full host name, or Let's Encrypt cannot certify it."),
     "TIME_ZONE_UNKNOWN": Code(ERROR, False, "The time zone is not in the controller's time zone data base."),
     "PORT_CONFLICT": Code(ERROR, True, "Two tiers on one host want the same port."),
     "ZONE_UNKNOWN": Code(ERROR, False, "A host's zone is not among platform_zones."),

@@ -18,6 +18,26 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 
 DOMAIN = re.compile(r"^(?=.{4,253}$)(?:[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z](?:[a-z0-9-]{0,61}[a-z0-9])?$")
 
+# No public DNS has these. The names for tests and examples are left out, since a lab may stand in for Let's Encrypt.
+LOCAL_ENDINGS = r"invalid|localhost|localdomain|local|internal|intranet|private|lan|home|corp|home\.arpa"
+
+
+def check_public_names(findings: Findings, hosts: Hosts, routed: t.Collection[str]) -> None:
+    """Reports a platform that asks Let's Encrypt only for names that it cannot get. ``routed`` are those of routes."""
+    for host, values in hosts.items():
+        names = values.get("tls_acme_names") or [values.get("platform_domain"), *routed]
+        is_local = all(re.search(rf"\.({LOCAL_ENDINGS})$", str(name)) for name in names)
+        if is_local and ".letsencrypt.org/" in str(values.get("tls_acme_directory")):
+            findings.add(
+                "DOMAIN_INVALID",
+                f"Let's Encrypt gives no certificate for {', '.join(names)}, which no public DNS has.",
+                host,
+                variable="platform_domain",
+                value=show(values.get("platform_domain")),
+                accepted="a public name, or a platform without tls_acme_directory",
+                fix='Set platform_domain to a public name. For a private one, set tls_acme_directory: "" in main.yml.',
+            )
+
 
 def domain_advice(domain: t.Any) -> str:
     meant = re.sub(r"^https?://|\.?/?$", "", as_meant(str(domain)).strip(" \"'").lower())

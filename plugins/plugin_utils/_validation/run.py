@@ -32,7 +32,7 @@ from .._catalog.catalog import edge_hosts, managed_hosts, rolled, unplaced
 from .._catalog.ports import with_agents
 from .._catalog.sources import extra_sources, own_sources
 from .._host import fingerprints
-from .addresses import check_addresses
+from .addresses import check_addresses, check_ssh_addresses
 from .api import USER_ROLES
 from .app_files import check_app_files
 from .apps import check_app_clusters, check_apps, check_data, check_same_apps
@@ -53,7 +53,7 @@ from .images_fetch import check_image_sources
 from .local_vip import check_local_vip
 from .mail import check_mail
 from .minio import check_access_keys
-from .names import check_names
+from .names import check_names, check_public_names
 from .needs import all_roles, all_secrets, required_variables
 from .notices import check_missing_images, check_protections
 from .pasted import check_typed_names, check_typed_values
@@ -156,6 +156,8 @@ class Validation:
         options = {name for role in all_roles(self._known).values() for name in role.options}
         if check_typed_names(findings, raw, options) or check_placeholders(findings, raw):
             return findings, {}, set()
+        if check_ssh_addresses(findings, raw):
+            return findings, {}, set()
         if not check_same_apps(findings, {name: values.get("platform_apps") for name, values in raw.items()}):
             return findings, {}, set()
         inventory = Inventory({**task_vars, "platform_extra_tiers": extra}, self._templar)
@@ -202,6 +204,8 @@ class Validation:
         check_addresses(findings, hosts, [host for tier in tiers.values() if tier.kind == "edge" for host in tier.hosts])
         check_local_vip(findings, hosts, catalog)
         check_names(findings, hosts, is_time_zone, edge_hosts(catalog))
+        routed = {route["host"] for entry in whole.values() for route in entry["routes"] if route["host"]}
+        check_public_names(findings, hosts, sorted(routed))
         # A run of some tiers does not set up the hosts.
         if not asked and "rollout_only" not in task_vars:
             check_logins(findings, hosts)
