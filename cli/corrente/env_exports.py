@@ -49,7 +49,7 @@ def values_in(text: str, file: str) -> dict[str, str] | None:
     if SHELL.fullmatch(text):
         words = [word.removeprefix("--env=").partition("=") for word in shlex.split(text) if word != "export"]
         return {name: value for name, _sign, value in words}
-    lines = text.rstrip("\r\n").split("\n")
+    lines = [line for line in text.split("\n") if line.strip()]
     for form in ESCAPED:
         if len(matches := [match for line in lines if (match := form.fullmatch(line))]) == len(lines):
             bodies = {each[1]: each[2][1:-1] if each[2].startswith(("'", '"')) else each[2] for each in matches}

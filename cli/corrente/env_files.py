@@ -36,7 +36,8 @@ class Reading:
 
     def add(self, line: dotenv.Line) -> None:
         """Takes a line, with the values of earlier lines in place of their names."""
-        parts, end, used, remarks = [], 0, set(), set()
+        parts: list[str] = []
+        end, used, remarks = 0, set(), set()
         is_pointer = not line.is_literal and bool(POINTER.fullmatch(line.template))
         for match in EXPANSION.finditer(line.template):
             name, text = match["braced"] or match["bare"], match[0]
@@ -60,6 +61,8 @@ class Reading:
         self.values[line.name], self.sources[line.name] = "".join(parts) + line.template[end:], used
         if line.template.replace("$$", "$") != line.value:
             remarks.add("With $$ read as $, as Compose does (single quotes keep both)")
+        if re.search(r"\\\\" if line.is_literal else r"\\[!`]", line.template):
+            remarks.add("With backslashes that are kept (if Heroku has added them, import `heroku config --json`)")
         if line.drops_comment:
             remarks.add("Without the comment after #, which Compose would keep")
         for heading in remarks:

@@ -38,7 +38,8 @@ def applications_in(store: Store, words: list[str], apps: t.Sequence[str]) -> li
     """Takes APP off the ``words``, and returns it with those of --app."""
     if words[1:] and words[0] in store.inventory.applications():
         apps = [words.pop(0), *apps]
-    return [application_of(store.inventory, app) for app in dict.fromkeys(apps or [None])]
+    named = [application_of(store.inventory, app) for app in dict.fromkeys(apps)]
+    return named or [application_of(store.inventory, None)]
 
 
 @click.group()

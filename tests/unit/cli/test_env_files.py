@@ -60,8 +60,9 @@ def test_the_backslashes_of_heroku_are_removed_and_named(end):
 
 
 @pytest.mark.parametrize("other", ["# mail", "URL=https://example.org", 'A="a"', "A='a'"])
-def test_a_file_that_heroku_would_not_write_keeps_its_backslashes(other):
-    assert read(f"{other}\nUSER='a\\\\b'\n", "it").values["USER"] == r"a\\b"
+def test_a_file_that_heroku_would_not_write_keeps_its_backslashes_and_names_them(other):
+    found = read(f"{other}\nUSER='a\\\\b'\n", "it")
+    assert found.values["USER"] == r"a\\b" and list(found.remarks.values()) == [["USER"]]
 
 
 @pytest.mark.parametrize("text", [r"export A='it'\''s open'", "# a\nA=" + shlex.quote("it's open") + " # b\nB=1"])

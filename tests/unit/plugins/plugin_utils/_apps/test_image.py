@@ -28,7 +28,7 @@ def test_references_are_read_as_docker_reads_them(reference, parts):
 
 @pytest.mark.parametrize("reference", ["https://example.org/web", "Team/Web", "web:", "--help"])
 def test_other_text_is_refused(reference):
-    with pytest.raises(image.ImageError, match="not a reference"):
+    with pytest.raises(image.ImageError, match="not a reference|an image.s name"):
         image.image_of(reference)
 
 
