@@ -43,7 +43,7 @@ def test_the_applications_are_valid(page):
 def test_corrente_accepts_the_commands(tmp_path, monkeypatch):
     """A verb without arguments is only a name."""
     monkeypatch.chdir(tmp_path)
-    for name in ("shop.dump", ".env.production", "docker-compose.yml", "FILE"):
+    for name in ("shop.dump", ".env.production", "docker-compose.yml", "compose.yaml", "compose.prod.yaml", "FILE"):
         (tmp_path / name).touch()
     text = "".join(page.read_text() for page in PAGES).replace("\\\n", "")
     lines = re.findall(r"(?m)(?:^[ $]*|`)corrente (?!db [\w-]+`)([a-z][a-z-]+ [^`\n]+)", text)

@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import contextlib
+import fnmatch
 import functools
 import json
 import os
@@ -12,6 +13,10 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.dockerfile import (
+    instructions_of,
+    sources_of,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import project_files
 from corrente.compose.model import Service, listed
 
@@ -42,8 +47,7 @@ def dockerfile_of(options: t.Mapping[str, t.Any], directory: pathlib.Path) -> st
     file = directory / options.get("context", ".") / options.get("dockerfile", "Dockerfile")
     if not options or not file.is_file():
         return ""
-    text = re.sub(r"(?m)^[ \t]*#.*\n", "", file.read_text("utf-8-sig", "replace"))
-    return re.sub(r"\\\s*\n", " ", text)
+    return "".join(f"{word} {rest}\n" for word, rest in instructions_of(file.read_text("utf-8", "replace")))
 
 
 def declared_variables(dockerfile: str) -> list[tuple[str, str, str]]:
@@ -109,3 +113,14 @@ def sources(context: pathlib.Path) -> dict[pathlib.Path, str]:
             if is_wanted and file.is_file() and os.access(file, os.R_OK) and file.stat().st_size < LARGEST:
                 found[file] = file.read_text("utf-8", "replace")
     return found
+
+
+def own_sources(service: Service, root: pathlib.Path) -> t.Iterator[tuple[str, str]]:
+    """Yields the names and texts of the `sources` that it copies or mounts. Builds often share one context."""
+    if not (build := build_of(service)):
+        return
+    patterns = [] if service.source_mounts else sources_of(service.dockerfile, build.args, build.target)
+    for file, text in sources(root / build.context).items():
+        name = os.path.relpath(file, root / build.context)
+        if any(each == "." or fnmatch.fnmatchcase(f"{name}/", f"{each}/*") for each in patterns or ["."]):
+            yield name, text

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import fnmatch
 import functools
-import json
 import os
 import posixpath
 import re
@@ -13,21 +12,13 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_context, mounted_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.dockerfile import words_of
 from corrente.compose import builds
 from corrente.compose.model import Stage
 
 # The WORKDIR of official images that have one.
 DIRECTORIES = {r"php:.*(apache|fpm).*|wordpress.*": "/var/www/html", r"golang(:.*)?": "/go"}
 VARIABLE = re.compile(r"\$(?:\{(\w+)\}|(\w+))")
-
-
-def words_of(text: str) -> list[str]:
-    """Of an instruction in the form of JSON or of a shell."""
-    try:
-        found = json.loads(text)
-    except ValueError:
-        found = None
-    return list(map(str, found)) if isinstance(found, list) else [word.strip("\"'") for word in text.split()]
 
 
 def copied(pattern: str, destination: str, origin: t.Mapping[str, str]) -> dict[str, str]:
@@ -92,6 +83,4 @@ def image_of(dockerfile: str, build: Build, root: str) -> Stage:
             stage.directory = posixpath.normpath(posixpath.join(stage.directory, text.strip("\"'")))
         elif word.upper() in ("COPY", "ADD"):
             copy_into(stage, text, context, stages)
-    stage = stages.get(build.target.lower(), stage)
-    stage.sources = {name for each in stages.values() for name in each.files.values()}
-    return stage
+    return stages.get(build.target.lower(), stage)

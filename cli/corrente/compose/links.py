@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import functools
-import os
 import re
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import calls, service_keys
@@ -60,13 +59,10 @@ def telling_lines(text: str, hosts: frozenset[str]) -> str:
 def collect_all(service: Service, stack: Stack, target: Target) -> None:
     for name, value in service.environment.items():
         collect(value, name, service, stack)
-    context, hosts = builds.context_of(service, target.root), frozenset([*stack.hosts, "localhost", "127.0.0.1"])
-    # Builds often share one context, of which each copies its part. It has the settings of a proxy, too.
-    copied = service.copied.sources if service.copied and not service.source_mounts else None
-    for file, text in builds.sources(context).items() if context else ():
-        name = os.path.relpath(file, context)
-        is_of_a_proxy = re.search("(?i)nginx|caddy", name) and not re.search("(?i)nginx|caddy", service.dockerfile)
-        if (not copied or name in copied) and not is_of_a_proxy:
+    hosts = frozenset([*stack.hosts, "localhost", "127.0.0.1"])
+    for name, text in builds.own_sources(service, target.root):
+        # `COPY . .` also takes the settings of the proxy before it.
+        if not re.search("(?i)nginx|caddy", name) or re.search("(?i)nginx|caddy", service.dockerfile):
             service.code[name] = telling_lines(text, hosts)
             collect(service.code[name], "", service, stack)
     for other in needed_by(service, stack):

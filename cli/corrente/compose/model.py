@@ -37,8 +37,6 @@ class Stage:
 
     directory: str = "/"
     files: dict[str, str] = dataclasses.field(default_factory=dict)
-    # The files of the context that any stage copies.
-    sources: set[str] = dataclasses.field(default_factory=set)
 
 
 class Port(t.NamedTuple):

@@ -102,15 +102,11 @@ def caddy_addresses(caddyfile: str) -> list[str]:
 
 def settings_of(service: Service, target: Target) -> dict[str, str]:
     """By path, the files that are mounted, and those that a proxy's Dockerfile copies."""
-    found = dict(service.texts)
-    context = builds.context_of(service, target.root)
-    if context and builds.PROXIES.fullmatch(service.product):
-        copied = " ".join(builds.arguments(service, "COPY", "ADD"))
-        for file, text in builds.sources(context).items():
-            relative = file.relative_to(context)
-            if any(re.search(rf"(?<![\w.-]){re.escape(part)}/?\s", copied) for part in relative.parts):
-                found[str(relative)] = text
-    return found
+    built_in = builds.own_sources(service, target.root) if builds.PROXIES.fullmatch(service.product) else ()
+    # An earlier stage may have copied everything.
+    copied = " ".join(builds.arguments(service, "COPY", "ADD"))
+    names = {word.strip("/").rpartition("/")[2] for word in copied.split()}
+    return service.texts | {name: text for name, text in built_in if names.intersection(name.split("/"))}
 
 
 def cause_of_tls(service: Service, settings: dict[str, str]) -> str:

@@ -11,6 +11,7 @@ import re
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.errors import ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import mounted_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.dockerfile import words_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.image_files import is_below
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import SourceMount, named
 from corrente import dotenv
@@ -119,7 +120,7 @@ def note_left_files(name: str, mount: SourceMount, service: Service, target: Tar
 
 def note_volumes(service: Service, _stack: Stack, target: Target) -> None:
     """After the volumes have their owners."""
-    paths = {path: True for text in builds.arguments(service, "VOLUME") for path in copies.words_of(text)}
+    paths = {path: True for text in builds.arguments(service, "VOLUME") for path in words_of(text)}
     for name, volume in service.entry.get("volumes", {}).items():
         if isinstance(volume, str) or "from" not in volume:
             path = volume if isinstance(volume, str) else volume["path"]
