@@ -129,7 +129,9 @@ def route_host_names(service: Service, stack: Stack, target: Target) -> None:
         names += caddy_addresses(text) if "Caddyfile" in path else SERVER_NAMES.findall(text)
     taken = {routes.public_host(route) for each in stack.apps for route in each.entry.get("routes", ())}
     for host in dict.fromkeys(SITE.findall(" ".join(names).lower())):
-        if not (unreal := UNREAL.fullmatch(host)) and host not in (*taken, target.domain):
+        is_of_the_project = f".{host}".endswith(f".{target.domain}") and "*" not in host
+        unreal = None if is_of_the_project else UNREAL.fullmatch(host)
+        if not unreal and host not in (*taken, target.domain):
             service.entry["routes"].append({"host": host, "path": "/"})
         elif unreal and unreal[1] not in ("", "www"):
             service.note(WayIn(f"Its site {host} needs a public name with a certificate. Then add it to routes."))

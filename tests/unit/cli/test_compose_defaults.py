@@ -21,10 +21,10 @@ FILES = {
 }
 
 
-def imported(folder, services, files=(), hosts=1, **choices):
+def imported(folder, services, files=(), hosts=1, domain="shop.org", **choices):
     text = "services:\n" + "".join(f"  {line}\n" for line in services)
     write_files(folder, {**FILES, **dict(files), "compose.yaml": text})
-    target = Target(folder, "app", stores.KINDS, ["app"], domain="shop.org", host_count=hosts)
+    target = Target(folder, "app", stores.KINDS, ["app"], domain=domain, host_count=hosts)
     return translation.translate(reader.read(folder / "compose.yaml", None, {}), target, Choices(**choices))
 
 
@@ -195,6 +195,11 @@ def test_a_built_nginx_passes_the_edges_scheme_on(tmp_path, more, is_changed):
     template = jinja2.Template(stack.apps[0].entry.get("files", {}).get("/etc/nginx/a.conf", ""))
     text = template.render(inventory_dir=".", lookup=lambda _plugin, path, rstrip: files[path.rpartition("/")[2]])
     assert text == "set X-Forwarded-Proto $http_x_forwarded_proto;\n" * is_changed
+
+
+def test_a_site_below_a_private_domain_of_the_project_is_a_route(tmp_path):
+    stack = imported(tmp_path, [NGINX], {"nginx.conf": "server_name shop.lan www.shop.lan;"}, domain="shop.lan")
+    check(stack, {"front.routes": ["/", route(host="www.shop.lan")]}, "1. Point these names")
 
 
 def test_a_skipped_proxy_leaves_its_visitors_without_a_way_in(tmp_path):
