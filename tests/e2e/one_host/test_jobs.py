@@ -24,7 +24,8 @@ def prepare(notes):
 
 
 def last_success(notes):
-    return notes.site.on_host("grep ^platform_job_last_success /var/lib/platform-exporter/metrics/invoices.prom")[-1]
+    line = notes.site.on_host("grep ^platform_job_last_success /var/lib/platform-exporter/metrics/invoices.prom")
+    return line.split()[-1]
 
 
 def test_a_job_runs_now_with_the_data_and_variables_of_the_entry_that_it_extends(notes):
