@@ -1,5 +1,5 @@
 ---
-requires_ansible: ">=2.19.0"
+requires_ansible: ">=2.19.0,<2.23"
 action_groups:
   # The options that all gates share can be given once, by module_defaults of group/novacorrente.platform.gates.
   gates:
@@ -16,6 +16,7 @@ action_groups:
 plugin_routing:
   # These run from the module cache on the host (docs/design/rollouts.md).
   modules:
+    _app_pages: {action_plugin: novacorrente.platform.cached}
     app_command: {action_plugin: novacorrente.platform.cached}
     app_gate: {action_plugin: novacorrente.platform.cached}
     cleanup: {action_plugin: novacorrente.platform.cached}

@@ -28,7 +28,6 @@ from .public_certificates import (
     HOUR,
     PublicCertificates,
     Settings,
-    is_due,
     load_order,
     needed,
 )
@@ -77,10 +76,15 @@ def save_series(series: Series) -> bool:
     return write_json(series_path(series.identity), dataclasses.asdict(series))
 
 
+def is_report_old(now: float) -> bool:
+    """Tells whether the last pass was more than a day ago."""
+    return bool(now - read_json(state_path("report.json")).get("time", now) > DAY)
+
+
 def recorded_problems(now: float) -> list[str]:
-    """For status.yml: what the last pass has found, or that there has been none for a day."""
+    """For `status`: what the last pass has found, or that there has been none for a day."""
     report = read_json(state_path("report.json"))
-    if report and now - report["time"] > DAY:
+    if is_report_old(now):
         return [f"certificates were last checked on {day_of(report['time'])}: see systemctl status platform-certificates.timer"]
     return list(report.get("problems", []))
 
@@ -101,7 +105,7 @@ class Renewal:
         if self.public and self.public.settings.directory:
             obtained, skipped = self.public.order_due(self.now, asked) if order else ([], {})
             self.report.renewed += obtained
-            self.report_public(self.public.settings, skipped)
+            self.report_public(self.public, skipped)
         Journal(self.root).claim()
         for series in stored_series():
             self.renew(series)
@@ -152,11 +156,11 @@ class Renewal:
             self.owed.remove(name)
             write_json(state_path("owed.json"), {"reload": sorted(self.owed)})
 
-    def report_public(self, settings: Settings, skipped: t.Mapping[str, str]) -> None:
-        for name in needed(settings.names):
+    def report_public(self, public: PublicCertificates, skipped: t.Mapping[str, str]) -> None:
+        for name in needed(public.settings.names):
             order = load_order(name)
             reason = skipped.get(name) or order.error
-            if not reason or not is_due(order, settings, self.now):
+            if not reason or not public.is_due(name, order, self.now):
                 continue
             if order.pem:
                 self.report.expiring[name] = order.expires
