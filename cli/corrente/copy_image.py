@@ -21,7 +21,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.loc
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 from corrente.errors import Failure
-from corrente.images import described_source, locked_name, with_docker, with_tag
+from corrente.images import described_source, locked_name, show_warning, with_docker, with_tag
 from corrente.inventory import Inventory
 
 
@@ -31,6 +31,13 @@ class Choice:
 
     image: str = ""
     variables: t.Mapping[str, t.Any] = dataclasses.field(default_factory=dict)
+
+
+def variables_of(choices: t.Iterable[Choice]) -> dict[str, t.Any]:
+    """Returns the variables that make a playbook push all these images."""
+    listed = [entry for choice in choices for entry in choice.variables.get("registry_images", ())]
+    once = [entry for at, entry in enumerate(listed) if entry not in listed[:at]]
+    return {"registry_images": once} if once else {}
 
 
 def named(inventory: Inventory, app: str, tag: str | None, image: str | None) -> Choice | None:
@@ -52,9 +59,9 @@ def named(inventory: Inventory, app: str, tag: str | None, image: str | None) ->
     return Choice(with_tag(entry.get("image", ""), tag))
 
 
-def entry_of(inventory: Inventory, app: str, key: str) -> spec.App:
-    """The application, with ``key`` checked. The playbook reports its other problems."""
-    keys = {*spec.SHAPING, key}
+def entry_of(inventory: Inventory, app: str, key: str, *more: str) -> spec.App:
+    """The application, with ``key`` checked and ``more`` keys read. The playbook reports its other problems."""
+    keys = {*spec.SHAPING, key, *more}
     entry, problems = spec.parse(app, inventory.view().application(app, keys), keys)
     for problem in problems:
         if problem.key.startswith(key):
@@ -100,7 +107,7 @@ def built(inventory: Inventory, app: str, preview_store: str = "") -> Choice:
             store = images_fetch.tested_store(str(project.directory), name, revision.content, destination)
         # Without the commit's tag, which production may have.
         earlier = str(project.directory / images.STORE)
-        source = images_fetch.Source(name, f"build:{build.context}", build, earlier=earlier)
+        source = images_fetch.Source(name, f"build:{build.context}", build, show=show_warning, earlier=earlier)
         given = source, store, str(project.root), destination, access_in(view)
         digest = with_docker(inventory, lambda: images_fetch.store_local(*given))
     except ImageError as error:

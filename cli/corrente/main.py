@@ -15,7 +15,7 @@ import typing as t
 
 import click
 
-from corrente import installation, json_failure, python_version
+from corrente import app_argument, installation, json_failure, python_version
 from corrente.errors import SIGNALLED, Failure, cause_of
 from corrente.project import common_options, find_root
 from corrente.text import inert
@@ -39,7 +39,7 @@ VERBS = {
     "preview": Verb("copies", "Start, remove and list previews with masked data."),
     "status": Verb("status", "Show what runs where.", quick=True),
     "logs": Verb("logs", "Show the logs of all members, merged by time.", quick=True),
-    "run": Verb("run", "Run a command in a new container of an application.", quick=True),
+    "run": Verb("run", "Run a command in a new container, or a job now.", quick=True),
     "exec": Verb("run", "Run a command in a running container.", quick=True),
     "releases": Verb("releases", "List what was deployed, when and by whom.", quick=True),
     "rollback": Verb("rollback", "Return an application to its last known good release."),
@@ -49,7 +49,7 @@ VERBS = {
     "maintenance": Verb("maintenance", "Show visitors a maintenance page."),
     "db": Verb("db", "Open, dump or import an application's database."),
     "secrets": Verb("secrets", "Set, remove and list secrets."),
-    "env": Verb("env", "Import an application's variables from a .env file."),
+    "env": Verb("env", "Set, remove and import an application's variables."),
     "blocked": Verb("blocked", "Show what the firewall at the edge has refused."),
     "backups": Verb("backups", "List the recovery points."),
     "restore": Verb("backups", "Replace live data with a backup."),
@@ -82,6 +82,7 @@ class Verbs(click.Group):
         module = importlib.import_module(f"corrente.commands.{verb.module}")
         command: click.Command = getattr(module, f"{cmd_name.replace('-', '_')}_command")
         json_failure.cover(command)
+        app_argument.cover(command)
         return command
 
     def format_commands(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:

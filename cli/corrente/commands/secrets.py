@@ -14,17 +14,14 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import secret_owners
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import names_in
 from corrente import presets
+from corrente.app_argument import several_option
 from corrente.errors import Failure
 from corrente.inventory import Inventory
 from corrente.project import Project, common_options, pass_project
 from corrente.secret_names import OWN_TEMPLATES, ROTATION_STATE, Names
-from corrente.secret_store import Store, application_of, opened, users_of
+from corrente.secret_store import Store, application_of, deployment_of, opened, users_of
 from corrente.text import printable
 from corrente.user_text import read_stream
-
-app_option = click.option(
-    "-a", "--app", "apps", metavar="APP", multiple=True, help="Repeat it for several. Default: the only one."
-)
 
 
 def names_of(store: Store) -> Names:
@@ -65,6 +62,15 @@ def applications_for(store: Store, names: Names, name: str, apps: tuple[str, ...
     return [application_of(store.inventory, None, OWN_TEMPLATES)]
 
 
+def app_first(
+    project: Project, first: str, apps: tuple[str, ...], rest: list[str]
+) -> tuple[str, tuple[str, ...], list[str]]:
+    """Returns NAME, the applications and the further words. The first word is APP only if there is such an entry."""
+    if rest and first in Inventory(project).applications():
+        return rest[0], (first, *apps), rest[1:]
+    return first, apps, rest
+
+
 def read_value(name: str) -> str:
     if os.isatty(0):
         return str(click.prompt(f"Value of {name}", hide_input=True, confirmation_prompt=True, err=True))
@@ -89,8 +95,8 @@ def set_variable(store: Store, name: str, value: str) -> None:
         store.file.update({name: value})
 
 
-def say_next(project: Project, apps: list[str]) -> None:
-    click.echo(f"Run {project.command(f'deploy {apps[0]}' if len(apps) == 1 else 'deploy')} to roll it out.")
+def say_next(store: Store, apps: list[str]) -> None:
+    click.echo(f"Run {deployment_of(store.inventory, apps)} to roll it out.")
 
 
 @click.group()
@@ -106,8 +112,8 @@ def secrets_command() -> None:
 
 # Click's own errors would quote a value that was given as an argument.
 @secrets_command.command("set", context_settings={"allow_extra_args": True, "ignore_unknown_options": True})
-@click.argument("name")
-@app_option
+@click.argument("name", metavar="[APP] NAME")
+@several_option
 @pass_project
 def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     """Store a secret. The value comes from a hidden prompt or from standard input.
@@ -121,7 +127,8 @@ def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
       corrente secrets set SIGNING_KEY < key.pem
       corrente secrets set backup_s3_secret_key
     """
-    if "=" in name or click.get_current_context().args:
+    name, apps, rest = app_first(project, name, apps, click.get_current_context().args)
+    if "=" in name or rest:
         cause = "Only a name and the options in --help are accepted. A value would stay in the shell's history."
         raise Failure(cause, f"Run {project.command('secrets set NAME')}, and type the value or pipe it in.")
     if not (name.isascii() and name.isidentifier()):
@@ -146,12 +153,12 @@ def set_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
             affected.update(users.get(variable, ()))
     owners = ["the platform"] if not chosen and names.is_platforms(name) else sorted(affected)
     click.echo(f"Stored {name} in {os.path.relpath(store.file.path)}, for {', '.join(owners) or 'the inventory'}.")
-    say_next(project, chosen if affected == set(chosen) else [])
+    say_next(store, chosen if affected == set(chosen) else [])
 
 
-@secrets_command.command("unset")
-@click.argument("name")
-@app_option
+@secrets_command.command("unset", context_settings={"allow_extra_args": True})
+@click.argument("name", metavar="[APP] NAME")
+@several_option
 @pass_project
 def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     """Remove a secret from an application. Its value is deleted unless something else refers to it.
@@ -159,6 +166,9 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
     \b
       corrente secrets unset OLD_TOKEN --app shop
     """
+    name, apps, rest = app_first(project, name, apps, click.get_current_context().args)
+    if rest:
+        raise click.UsageError("Accepted is one name, after the name of an application.")
     listing = f"Run {project.command('secrets list')}."
     with opened(project) as store:
         names = names_of(store)
@@ -181,14 +191,14 @@ def unset_command(project: Project, name: str, apps: tuple[str, ...]) -> None:
         if unused := released - set(users):
             store.file.update(dict.fromkeys(unused))
     click.echo(f"Removed {name} from {', '.join(chosen) or 'the inventory'}.")
-    say_next(project, chosen)
+    say_next(store, chosen)
 
 
 @secrets_command.command("list")
-@click.option("-a", "--app", metavar="APP", help="Show the names under which this application gets its secrets.")
+@click.argument("app", required=False)
 @pass_project
 def list_command(project: Project, app: str | None) -> None:
-    """List the names of the secrets, and what uses each.
+    """List the names of the secrets, and what uses each. With APP, the names under which it gets them.
 
     \b
       corrente secrets list

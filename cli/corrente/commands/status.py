@@ -12,7 +12,7 @@ import time
 
 import click
 
-from corrente import health, playbooks, text
+from corrente import health, memory_hints, playbooks, text
 from corrente.cache import layout_of
 from corrente.errors import Failure
 from corrente.health import HEALTHY, Member
@@ -76,8 +76,9 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
     tiers = health.with_containers([layout.tier(name)] if name else layout.tiers.values())
     if not tiers:
         raise Failure(f"{name or 'The platform'} has no containers.", f"Run {project.command('status --full')}.")
-    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
         listed = pool.submit(unowned, project, layout)
+        hints = pool.submit(memory_hints.hints, project, layout, tiers)
         members, verdict = health.check(project, layout, tiers, name or "")
     problems = list(map(text.printable, verdict.problems))
     if as_json:
@@ -86,7 +87,7 @@ def status_command(project: Project, name: str | None, as_json: bool, full: bool
     else:
         heading = ["NAME", "HOST", "STATE", "CONTAINERS", "UP", "RESTARTS", "IMAGE"]
         click.echo(text.table([heading, *map(row_of, members)]))
-        for line in verdict.notes:
+        for line in [*verdict.notes, *hints.result()]:
             click.echo(text.printable(line))
         for line in listed.result():
             click.echo(f"No application has {line} any more. {project.command('status --full')} says what to do.")

@@ -13,7 +13,7 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.image_files import is_below
 from corrente import variables
 from corrente.compose import apoc, environment
-from corrente.compose.model import Service, Stack, listed, mapping
+from corrente.compose.model import Service, Stack, listed, mapping, target_of
 
 CARRIED, REPLACED, DROPPED = "Carried over", "Replaced", "Dropped"
 PLATFORM = "the platform's own"
@@ -29,10 +29,13 @@ BECOMES = {
     "healthcheck.test": ("health", "health_command"),
     "stop_grace_period": ("stop_seconds",),
     "cap_add": ("capabilities",),
-    "labels": ("routes", "port"),
+    "labels": ("routes",),
+    "ports": ("port", "tcp_ports"),
+    "environment": ("env",),
+    "healthcheck.timeout": ("health_command_seconds",),
 }
 # Their items or effects are listed one by one.
-LISTS, CONTAINERS = ("volumes", "tmpfs", "ports", "expose"), ("environment", "env_file", "extends", "profiles")
+LISTS, CONTAINERS = ("volumes", "tmpfs", "ports", "expose"), ("environment", "env_file", "profiles")
 
 
 class Item(t.NamedTuple):
@@ -52,14 +55,6 @@ def leaves(value: t.Any, place: str = "") -> t.Iterator[str]:
             yield from leaves(item, f"{place}.{key}" if place else str(key))
     elif place:
         yield place
-
-
-def target_of(key: str, given: t.Any) -> str:
-    """The container's path or port in an item of one of the LISTS."""
-    if isinstance(given, dict):
-        return f"{given.get('target')}{'/udp' if given.get('protocol') == 'udp' else ''}"
-    parts = re.split(r"(?<!^[A-Z]):", str(given))
-    return parts[-1] if key in ("ports", "expose") else parts[key == "volumes" and len(parts) > 1]
 
 
 def fate_of_mount(path: str, service: Service) -> tuple[str, str]:
@@ -84,7 +79,7 @@ def fate_of_port(key: str, target: str, service: Service) -> tuple[str, str]:
 
 def fate_of_key(key: str, service: Service, rest: t.Container[str]) -> tuple[str, str]:
     entry, top = service.entry, key.partition(".")[0]
-    if key in rest:
+    if key in rest and not key.startswith("labels.traefik."):
         return (REPLACED, PLATFORM) if OF_THE_PLATFORM.match(key) else (DROPPED, "")
     if key in (*CONTAINERS, "read_only") or (key == "working_dir" and service.has_directory):
         return CARRIED, ""
@@ -99,7 +94,7 @@ def fate_of_key(key: str, service: Service, rest: t.Container[str]) -> tuple[str
 
 def fate_of_variable(name: str, value: str, service: Service) -> tuple[str, str]:
     written = service.entry.get("env", {}).get(name, service.entry.get("secrets", {}).get(name))
-    if written is None:
+    if written is None or name in service.withheld:
         return DROPPED, ""
     if name in service.rewritten:
         return REPLACED, PLATFORM

@@ -4,7 +4,7 @@
 from __future__ import annotations
 
 import fnmatch
-import json
+import functools
 import os
 import posixpath
 import re
@@ -12,21 +12,13 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import build_context, mounted_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.dockerfile import words_of
 from corrente.compose import builds
 from corrente.compose.model import Stage
 
 # The WORKDIR of official images that have one.
 DIRECTORIES = {r"php:.*(apache|fpm).*|wordpress.*": "/var/www/html", r"golang(:.*)?": "/go"}
 VARIABLE = re.compile(r"\$(?:\{(\w+)\}|(\w+))")
-
-
-def words_of(text: str) -> list[str]:
-    """Of an instruction in the form of JSON or of a shell."""
-    try:
-        found = json.loads(text)
-    except ValueError:
-        found = None
-    return list(map(str, found)) if isinstance(found, list) else [word.strip("\"'") for word in text.split()]
 
 
 def copied(pattern: str, destination: str, origin: t.Mapping[str, str]) -> dict[str, str]:
@@ -60,11 +52,12 @@ def first_stage(base: str) -> Stage:
     return Stage(next((path for images, path in DIRECTORIES.items() if re.fullmatch(images, product)), "/"))
 
 
-def context_files(build: Build, root: str) -> dict[str, str]:
+@functools.cache
+def context_files(folder: str, dockerfile: str, root: str) -> dict[str, str]:
     """Raises ImageError."""
-    context, found = os.path.join(root, build.context), {}
-    rules = build_context.rules_for(context, os.path.join(context, build.dockerfile))
-    for name in mounted_files.project_files(build.context, root):
+    context, found = os.path.join(root, folder), {}
+    rules = build_context.rules_for(context, os.path.join(context, dockerfile))
+    for name in mounted_files.project_files(folder, root):
         if not build_context.is_ignored(name, rules):
             found[f"/{name}"] = name
     return found
@@ -72,7 +65,7 @@ def context_files(build: Build, root: str) -> dict[str, str]:
 
 def image_of(dockerfile: str, build: Build, root: str) -> Stage:
     """What RUN creates or moves is not known. Raises ImageError."""
-    context, stage, stages = context_files(build, root), Stage(), dict[str, Stage]()
+    context, stage, stages = context_files(build.context, build.dockerfile, root), Stage(), dict[str, Stage]()
     values = {name: value.strip("\"'") for _word, name, value in builds.declared_variables(dockerfile)}
     values.update(build.args)
     count = 0
@@ -83,13 +76,11 @@ def image_of(dockerfile: str, build: Build, root: str) -> Stage:
         if word.upper() == "FROM":
             base, *name = text.lower().split() or [""]
             before = stages.get(base) or first_stage(base)
-            stage = stages[str(count)] = Stage(before.directory, dict(before.files), list(before.volumes))
+            stage = stages[str(count)] = Stage(before.directory, dict(before.files))
             stages.update(dict.fromkeys(name[1:], stage))
             count += 1
         elif word.upper() == "WORKDIR":
             stage.directory = posixpath.normpath(posixpath.join(stage.directory, text.strip("\"'")))
         elif word.upper() in ("COPY", "ADD"):
             copy_into(stage, text, context, stages)
-        elif word.upper() == "VOLUME":
-            stage.volumes += words_of(text)
     return stages.get(build.target.lower(), stage)

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a Compose file with its variables, env files and `extends`."""
+"""Reads Compose files with their variables, env files and `extends`."""
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import pathlib
 import re
@@ -13,9 +14,9 @@ import yaml
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import yaml_faults
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 from corrente import variables, yaml_tree
-from corrente.compose.inheritance import MERGE_FIRST, Total, extended
+from corrente.compose.inheritance import MERGE_FIRST, Keys, Tags, Total, extended, merged
 from corrente.compose.interpolation import Interpolation
-from corrente.compose.model import Service, Stack, is_true, listed, mapping, reading
+from corrente.compose.model import Remark, Service, Stack, is_true, listed, mapping, reading
 from corrente.compose.secret_values import SecretValues
 from corrente.errors import Failure
 from corrente.user_text import read_text, read_yaml_text
@@ -24,8 +25,7 @@ SECTIONS = ("volumes", "secrets", "configs")
 MAX_SERVICES = 500
 # The variables of an env file, by its path and whether it has the format raw.
 EnvFiles = t.Callable[[pathlib.Path, bool], dict[str, str]]
-# The file that has the value of a variable in `environment`.
-Origin = t.Callable[[str], pathlib.Path | None]
+Lines = dict[str, dict[str, int]]
 
 
 def texts(value: t.Any) -> t.Any:
@@ -37,21 +37,9 @@ def texts(value: t.Any) -> t.Any:
     return None if yaml_tree.is_null(value) else value.text
 
 
-def lines_of(node: yaml_tree.Node, place: str) -> dict[str, int]:
-    """The line of each key and item, by a place such as services.web.ports[0]."""
-    found = {}
-    children = [(f"{place}.{name}".lstrip("."), key, value) for name, (key, value) in node.pairs().items()]
-    if not node.is_mapping:
-        children = [(f"{place}[{index}]", item, item) for index, item in enumerate(node.children)]
-    for name, first, value in children:
-        found[name] = first.line
-        found.update(lines_of(value, name))
-    return found
-
-
-def service_lines(root: yaml_tree.Node) -> dict[str, dict[str, int]]:
+def service_lines(root: yaml_tree.Node) -> Lines:
     """The `lines` of each service."""
-    found: dict[str, dict[str, int]] = {}
+    found: Lines = {}
     services = root.pairs()["services"][1].pairs() if "services" in root.pairs() else {}
     for name, (first, keys) in services.items():
         lines = found[name] = {"": first.line}
@@ -60,6 +48,16 @@ def service_lines(root: yaml_tree.Node) -> dict[str, dict[str, int]]:
             for node in value.walk():
                 if isinstance(node.event, yaml.ScalarEvent):
                     lines.setdefault(f"{key} {node.event.value}", node.line)
+    return found
+
+
+def tags_of(node: yaml_tree.Node, place: tuple[str, ...] = ()) -> Tags:
+    node = node.target or node
+    if node.event.tag in ("!reset", "!override"):
+        return {place: node.event.tag}
+    found: dict[tuple[str, ...], str] = {}
+    for name, (_key, value) in node.pairs().items():
+        found.update(tags_of(value, place if name == yaml_tree.MERGE else (*place, name)))
     return found
 
 
@@ -81,15 +79,10 @@ def document_of(path: pathlib.Path) -> tuple[dict[str, t.Any], yaml_tree.Node]:
             first = next(key for key in node.children[::2] if key not in last)
             advice = f"Remove the one in line {first.line}, or the later one."
             raise Failure(f"The dictionary that begins in {place} has a key twice.", advice)
-        if getattr(node.event, "tag", "") in ("!reset", "!override"):
-            raise Failure(f"There is {node.event.tag} in {place}.", MERGE_FIRST)
     if isinstance(document, dict) and document.get("include"):
         raise Failure(f"{path} includes other files.", MERGE_FIRST)
-    if not (root and isinstance(document, dict) and isinstance(document.get("services") or None, dict)):
+    if not (root and isinstance(document, dict) and isinstance(document.setdefault("services", {}), dict)):
         raise Failure(f"{path} has no services.", "Accepted is a Compose file with the key `services`.")
-    if len(document["services"]) > MAX_SERVICES:
-        cause = f"{path} has {len(document['services'])} services."
-        raise Failure(cause, f"Accepted are at most {MAX_SERVICES}. Import the services in several files.")
     return document, root
 
 
@@ -100,20 +93,20 @@ def variables_in(interpolation: Interpolation, path: pathlib.Path, is_raw: bool)
     return mapping([line for line in lines if not line.startswith("#")])
 
 
-def read_env_files(service: Service, directory: pathlib.Path, env_files: EnvFiles, total: Total) -> None:
+def read_env_files(service: Service, stack: Stack, env_files: EnvFiles, total: Total) -> None:
     for item in listed(service.take("env_file")):
         options = item if isinstance(item, dict) else {"path": item}
-        path = directory / options["path"]
+        path = stack.directory / options["path"]
         if not path.exists() and not is_true(options.get("required", "true")):
             service.remark(f"The optional file {options['path']} does not exist.")
         else:
             found = env_files(path, options.get("format") == "raw")
             total.add(found, service.name)
             service.environment.update(found)
-            service.origins.update(dict.fromkeys(found, path))
+            stack.env_files.add(path)
 
 
-def read_environment(service: Service, interpolation: Interpolation, origin_of: Origin) -> None:
+def read_environment(service: Service, interpolation: Interpolation) -> None:
     given = service.take("environment")
     if isinstance(given, list) and not all(isinstance(item, str) for item in given):
         advice = "Write `- NAME=value`, in quotes if it has a colon before a space."
@@ -131,28 +124,12 @@ def read_environment(service: Service, interpolation: Interpolation, origin_of: 
             service.note(f"{shown} has no value, and is left out.{advice}")
         else:
             service.environment[name] = interpolation.values[name] if value is None else value
-            service.origins[name] = origin_of(service.environment[name])
 
 
-def origins(
-    path: pathlib.Path, env_file: pathlib.Path, defined: t.Mapping[str, str], shell: t.Mapping[str, str]
-) -> Origin:
-    """A value is written in the Compose file, unless it is or contains a secret of the shell or of .env."""
-    others = []
-    for file, values in ((None, shell), (env_file, defined)):
-        secrets = SecretValues()
-        for name, value in values.items():
-            secrets.add(value if name != "PWD" and variables.looks_secret(name, value) else "")
-        others.append((file, set(values.values()), secrets))
-
-    def origin_of(value: str) -> pathlib.Path | None:
-        return next((file for file, whole, secrets in others if value in whole or secrets.occur_in(value)), path)
-
-    return origin_of
-
-
-def service_of(name: str, keys: dict[str, t.Any]) -> Service:
-    service = Service(name, keys, keys=tuple(keys))
+def service_of(name: str, keys: Keys, lines: dict[str, int]) -> Service:
+    service = Service(name, keys, keys=tuple(keys), lines=lines)
+    if isinstance(keys.get("build"), str):
+        keys["build"] = {"context": keys["build"]}
     service.image = (service.take("image") or "").strip()
     service.depends_on = {other: dict(options or {}) for other, options in mapping(service.take("depends_on")).items()}
     service.host_names = {name, keys.get("container_name") or name, keys.get("hostname") or name}
@@ -167,7 +144,8 @@ def read_links(service: Service, stack: Stack) -> None:
         name, _colon, alias = link.partition(":")
         service.depends_on.setdefault(name, {})
         if alias and (other := stack.named(name)):
-            stack.add_host_name(alias.lower(), other)
+            other.host_names.add(alias.lower())
+            stack.hosts.setdefault(alias.lower(), other)
 
 
 def secret_values_of(services: list[Service], used: set[tuple[str, str]]) -> SecretValues:
@@ -184,45 +162,95 @@ def secret_values_of(services: list[Service], used: set[tuple[str, str]]) -> Sec
     return found
 
 
-def read(path: pathlib.Path, env_file: pathlib.Path | None, shell: t.Mapping[str, str]) -> Stack:
-    """As in Compose, the ``shell``'s variables count before those of the .env file."""
-    document, root = document_of(path)
-    interpolation, lines = Interpolation(dict(shell), lines=lines_of(root, "")), service_lines(root)
-    file = env_file or path.parent / ".env"
-    defined = interpolation.env_file(read_text(file, comments=True), file.name) if env_file or file.is_file() else {}
-    interpolation.values, top = defined | dict(shell), tuple(document)
-    sections = {key: interpolation.tree(document.pop(key, None) or {}, key) for key in (*SECTIONS, "services")}
-    stack, total = Stack(path, [], sections, interpolation.values, SecretValues(), []), Total()
-    stack.keys, stack.defined = top, tuple(defined)
-    for name, keys in sections["services"].items():
+def services_in(file: pathlib.Path, given: Keys, tags: Tags, lines: Lines, total: Total) -> dict[str, Keys]:
+    """Returns the services of one file, with what they inherit."""
+    if len(given) > MAX_SERVICES:
+        cause = f"{file} has {len(given)} services."
+        raise Failure(cause, f"Accepted are at most {MAX_SERVICES}. Import the services in several files.")
+    found = {}
+    for name, keys in given.items():
         if not isinstance(keys, dict):
             service = Service(name, {}, lines=lines.get(name, {}))
             raise service.refusal("", "has no keys", "Indent its keys, such as image, deeper than its name.")
-    for name, keys in extended(sections["services"], total).items():
         with reading(name, "keys", lines.get(name)):
-            stack.add(service_of(name, keys))
-            stack.services[-1].lines = lines.get(name, {})
-            stack.services[-1].keys += ("extends",) if "extends" in sections["services"][name] else ()
-    origin_of = origins(path, file, defined, shell)
+            found[name] = extended(name, given, tags)
+            total.add(found[name], name)
+    return found
+
+
+def merge_files(files: t.Sequence[pathlib.Path], interpolation: Interpolation, total: Total) -> tuple[Keys, Lines]:
+    """Merges the files in their order. A service that several of them have gets no lines."""
+    whole: Keys = {}
+    lines: Lines = {}
+    for file in files:
+        document, root = document_of(file)
+        tags, own_lines = tags_of(root), service_lines(root)
+        interpolation.lines = {getattr(node.event, "value", ""): node.line for node in reversed(list(root.walk()))}
+        for key in document.keys() & {*SECTIONS, "services"}:
+            document[key] = interpolation.tree(document[key] or {}, key)
+        given = {name: keys for name, keys in document["services"].items() if tags.get(("services", name)) != "!reset"}
+        document["services"] = services_in(file, given, tags, own_lines, total)
+        lines.update({name: {} if name in lines else own_lines.get(name, {}) for name in given})
+        with reading(", ".join(given), "keys"):
+            whole = merged(whole, document, tags)
+    if not whole.get("services"):
+        raise Failure(f"{files[0]} has no services.", "Accepted is a Compose file with the key `services`.")
+    return whole, lines
+
+
+def read_local_ports(override: pathlib.Path, stack: Stack) -> None:
+    """An override file is usually for development. Its ports tell which service localhost:5173 means."""
+    stack.notes.append(Remark(f"{override.name} is not imported. If production needs it, name both files."))
+    with contextlib.suppress(Failure, AttributeError):
+        for name, keys in document_of(override)[0]["services"].items():
+            if service := stack.named(name):
+                service.local_ports = list(map(int, re.findall(r"(\d+)\}?:\d+'", str(keys.get("ports")))))
+
+
+def read(
+    path: pathlib.Path,
+    env_file: pathlib.Path | None,
+    shell: t.Mapping[str, str],
+    later: t.Sequence[pathlib.Path] = (),
+) -> Stack:
+    """Reads a file and the ``later`` ones. As in Compose, the ``shell``'s variables count before those of .env."""
+    interpolation, total, file = Interpolation(dict(shell)), Total(), env_file or path.parent / ".env"
+    defined = interpolation.env_file(read_text(file, comments=True), file.name) if env_file or file.is_file() else {}
+    interpolation.values = defined | dict(shell)
+    document, lines = merge_files([path, *later], interpolation, total)
+    stack = Stack(path, [], {key: document.get(key, {}) for key in SECTIONS}, interpolation.values, SecretValues(), [])
+    stack.keys, stack.defined, stack.later = tuple(document), tuple(defined), tuple(later)
+    for name, keys in document["services"].items():
+        with reading(name, "keys", lines[name]):
+            stack.services.append(service_of(name, keys, lines[name]))
+    stack.hosts = {name: service for service in reversed(stack.services) for name in service.host_names}
+    stack.env_files.add(file)
     env_files = functools.cache(functools.partial(variables_in, interpolation))
     for service in stack.services:
         with reading(service.name, "environment or links", service.lines):
-            read_env_files(service, path.parent, env_files, total)
-            read_environment(service, interpolation, origin_of)
+            read_env_files(service, stack, env_files, total)
+            read_environment(service, interpolation)
             read_links(service, stack)
     stack.interpolated = frozenset(name for name, _value in interpolation.used)
     stack.secret_values = secret_values_of(stack.services, interpolation.used)
     if places := ", ".join(sorted(interpolation.unset)):
         stack.notes.append(f"A variable that is not set counts as empty, as in Compose. There is one in {places}.")
-    for place in sorted(interpolation.commented):
-        stack.notes.append(f"{place} ends before its #. Compose takes that comment for the value: quote it to keep it.")
+    if places := ", ".join(sorted(interpolation.commented)):
+        stack.notes.append(
+            f"{places} ends before its #. Compose takes that comment for the value: quote it to keep it."
+        )
     if inherited := sorted({name for name, _value in interpolation.used if name in shell}):
         stack.notes.append(f"Taken from your shell: {', '.join(inherited)}.")
-    if others := [key for key in document if key not in ("version", "name", "networks") and not key.startswith("x-")]:
-        stack.notes.append(f"Not translated: {', '.join(others)}.")
     if isinstance(networks := document.get("networks"), dict):
-        for name in (name for name, keys in networks.items() if isinstance(keys, dict) and keys.get("external")):
-            stack.notes.append(f"The network {name} is external. Its other containers can no longer be reached.")
+        for name in (
+            name
+            for name, keys in networks.items()
+            if isinstance(keys, dict) and keys.get("external", "false") != "false"
+        ):
+            # That of a proxy only brought visitors.
+            note = Remark if re.search("traefik|proxy", f"{name} {document['services']}") else str
+            stack.notes.append(note(f"The network {name} is external. Its other containers can no longer be reached."))
     for override in path.parent.glob(f"{path.stem}.override.y*ml"):
-        stack.notes.append(f"{override.name} is not read. If production needs it: {MERGE_FIRST}")
+        if override.resolve() not in map(pathlib.Path.resolve, later):
+            read_local_ports(override, stack)
     return stack
