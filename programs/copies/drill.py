@@ -11,7 +11,7 @@ import typing as t
 from ..backup.jobs import said
 from ..backup.restore import Restored
 from ..backup_base.settings import Failure, Json, Settings, read
-from . import companions, drill_recipes, drill_verdict, gateway, place, recipe, stores, verdict
+from . import companions, drill_pages, drill_recipes, drill_verdict, gateway, place, recipe, stores, verdict
 from .drill_verdict import Attempt
 from .release import Release
 from .release_test import check
@@ -38,6 +38,8 @@ def try_application(settings: Settings, entry: Json, restored: t.Mapping[str, Re
             return dataclasses.replace(facts, problem=f"before_deploy {problem}")
         checked = check(release)
         problem = verdict.fault_of(checked) if checked else ""
+        if checked and running and not problem:
+            problem = drill_pages.problem_of(settings, own.app, release.socket, release.recipe.requests)
         has_started = not (checked and checked["problem"]) or release.listens()
         return dataclasses.replace(facts, problem=problem, has_started=has_started)
 

@@ -128,16 +128,22 @@ def as_running(recipe: Recipe, running: Running, written: float = math.inf) -> R
     return dataclasses.replace(recipe, service=service, files=files)
 
 
-def running_release(settings: Settings, app: str) -> Running | None:
-    """None if no host runs the application. Raises Failure if a host that might does not answer."""
+def ask_hosts(settings: Settings, app: str, do: str, **arguments: object) -> Json:
+    """Returns the first answer of a host that runs the application. Raises Failure if one that might gives none."""
     config, silent = settings.tiers.get("volumes", {}), []
     app = next((stored_as for stored_as, name in config.get("members", {}).items() if name == app), app)
     for host in config.get("apps", {}).get(app, ()):
         try:
-            if found := Agent.of(config, settings.ca_file, host).ask("release", app=app):
-                return Running(**found)
+            if found := Agent.of(config, settings.ca_file, host).ask(do, app=app, **arguments):
+                return found
         except Failure as failure:
             silent.append(failure)
     if silent:
         raise silent[0]
-    return None
+    return {}
+
+
+def running_release(settings: Settings, app: str) -> Running | None:
+    """None if no host runs the application. Raises Failure if a host that might does not answer."""
+    found = ask_hosts(settings, app, "release")
+    return Running(**found) if found else None

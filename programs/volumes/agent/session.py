@@ -17,7 +17,7 @@ import typing as t
 from ....plugins.module_utils._base.locks import locked
 from ...backup_base.connections import keep_alive
 from ...backup_base.settings import Json, Problem
-from . import containers, exchange, mirror, snapshot, sqlite_copies, wire, writers
+from . import containers, exchange, mirror, pages, snapshot, sqlite_copies, wire, writers
 from .host import HELD, Host, Volume, remove
 
 GREETING = 15.0  # seconds for the handshake and the request
@@ -69,6 +69,10 @@ class Session:
     def do_release(self) -> Json:
         app = self.request["app"]
         return containers.release_of(self.host.member(app)) if app in self.host.apps else {}
+
+    def do_pages(self) -> Json:
+        app = self.request["app"]
+        return pages.ends_of(self.host.member(app), self.request["paths"]) if app in self.host.apps else {}
 
     def do_prepare(self) -> Json:
         volume = self.volume()

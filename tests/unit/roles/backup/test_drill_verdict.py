@@ -23,7 +23,7 @@ FAILS, UNCHECKED, WORKS = "does not work on the restored data", "was not checked
 @pytest.fixture
 def release(monkeypatch):
     """The application's container in a copy. Its stores are not started."""
-    container = mock.Mock(**{"listens.return_value": False, "run.return_value": ""})
+    container = mock.Mock(**{"listens.return_value": False, "run.return_value": "", "recipe.requests": []})
     monkeypatch.setattr(drill, "Release", lambda *_arguments: container)
     monkeypatch.setattr(drill.place, "made", lambda *_arguments: contextlib.nullcontext(mock.Mock(seed="seed")))
     monkeypatch.setattr(drill, "stores", mock.Mock(backups_of=lambda *_arguments: ["postgresql"]))
@@ -84,3 +84,9 @@ def test_a_copy_that_cannot_be_set_up_is_not_checked(tmp_path, monkeypatch, rele
 def test_a_backup_from_before_the_release_is_migrated_first(tmp_path, monkeypatch, release, since, migrations):
     drilled(tmp_path, monkeypatch, BROKEN, since=since, before_deploy=["migrate"])
     assert release.run.call_count == migrations
+
+
+def test_a_page_that_works_only_in_production_fails_the_drill(tmp_path, monkeypatch, release):
+    monkeypatch.setattr(drill.drill_pages, "problem_of", lambda *_arguments: "GET /: status 404")
+    found = drilled(tmp_path, monkeypatch, {"problem": "", "answers": {}}, **SECRET)
+    assert found == (True, f"shop {FAILS}: GET /: status 404")
