@@ -17,6 +17,7 @@ import typing as t
 from ...plugins.module_utils._base import shared_backups
 from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.times import iso
+from ...plugins.module_utils._host.backup_health import rare_deadline
 from ..backup_base import ledger, peers, standby
 from ..backup_base.drivers import optional
 from ..backup_base.meeting import Cut
@@ -305,6 +306,7 @@ def enter(settings: Settings) -> dict[str, str]:
 METRICS = {
     "backup_last_success_timestamp_seconds": ("success", "When the last backup was kept."),
     "backup_recovery_point_timestamp_seconds": ("recovery_point", "The newest moment that can be restored."),
+    "backup_deadline_timestamp_seconds": ("deadline", "When the next backup is overdue, on a rare schedule."),
     "backup_last_result": ("result", "1 while the last run did all it had to."),
     "backup_bytes": ("bytes", "Size of the set."),
     "backup_added_bytes": ("added", "What the last run added to the repository."),
@@ -357,6 +359,9 @@ def is_on_duty(settings: Settings, tier: str) -> bool:
 def tell(settings: Settings) -> None:
     """Write the metrics of all systems for Prometheus."""
     states = {tier: figures_of(settings, tier) for tier in SYSTEMS if tier in settings.tiers}
+    for tier, state in states.items():
+        if deadline := rare_deadline(tier, state.get("recovery_point", 0), state.get("seconds", 0)):
+            states[tier] = {**state, "deadline": deadline}
     lines = []
     for name, (key, meaning) in METRICS.items():
         values = [f'{name}{{tier="{tier}"}} {state[key]}' for tier, state in states.items() if key in state]

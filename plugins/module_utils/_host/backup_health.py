@@ -114,6 +114,25 @@ def drill_problem_of(directory: pathlib.Path, drill: Json) -> str:
     return " ".join(wrong[0].split())[:400] if wrong else f"see {directory}/reports on the host that ran it"
 
 
+def schedule_of(name: str) -> str:
+    """Returns the calendar event of a store's timer, or nothing if it has none."""
+    found = re.search(r"(?m)^OnCalendar=(.+)$", text_of(SCHEDULE.format(name)))
+    return found[1] if found else ""
+
+
+def due_after(schedule: str, reaches: float) -> float:
+    """Returns when the next backup is due. One may reach only to some seconds before its scheduled time."""
+    return units.next_elapse(schedule, reaches + shared_backups.TOLERANCE)
+
+
+def rare_deadline(name: str, reaches: float, seconds: float) -> float:
+    """Returns when the next backup is overdue, if its schedule allows more than the RPO. Otherwise 0."""
+    schedule = schedule_of(name)
+    due = due_after(schedule, reaches) if schedule and reaches else 0
+    deadline = deadline_of(Store(name, reaches=reaches, due=due, seconds=seconds))
+    return deadline if deadline > reaches + RPO else 0
+
+
 def store_of(directory: pathlib.Path, name: str, schedule: str, peers: t.Sequence[Json], now: float) -> Store:
     """Reads the records of a store. ``peers`` has this host's copies of those of the other backup hosts."""
     file, drill_file = directory / f"sets/{name}.json", f"sets/{name}.drill.json"
@@ -121,12 +140,10 @@ def store_of(directory: pathlib.Path, name: str, schedule: str, peers: t.Sequenc
     drills = [*(peer.get(drill_file, {}) for peer in peers), read_or_empty(directory / drill_file)]
     drill = shared_backups.last_drill(drills)
     reaches = shared_backups.newest_backup([own, *others], now).get("recovery_point", 0)
-    # A backup may reach only to some seconds before the time for which it was scheduled.
-    after = reaches + shared_backups.TOLERANCE
     return Store(
         name=name,
         reaches=reaches,
-        due=units.next_elapse(schedule, after) if reaches and now > reaches + RPO else 0,
+        due=due_after(schedule, reaches) if reaches and now > reaches + RPO else 0,
         ended=file.stat().st_mtime if own else 0,
         seconds=own.get("seconds", 0),
         problem=own.get("problem", ""),
@@ -143,8 +160,8 @@ def findings(settings: Json, place: int, now: float, only: t.Container[str] | No
     peers = list(map(read_or_empty, directory.glob("peers/*.json"))) if settings.get("backup_hosts") else []
     # Each store has a key in the settings. The other keys have no schedule.
     for name in settings:
-        schedule = re.search(r"(?m)^OnCalendar=(.+)$", text_of(SCHEDULE.format(name)))
+        schedule = schedule_of(name)
         if schedule and (only is None or name in only):
-            stores.append(store_of(directory, name, schedule[1], peers, now))
+            stores.append(store_of(directory, name, schedule, peers, now))
     is_acting = place == 1 or read_or_empty(directory / "standby.json").get("acts", False)
     return evaluate(stores, units.matching("platform-backup*"), is_acting, now)

@@ -17,10 +17,13 @@ RULES, PLATFORM_RULES = "etc/prometheus/platform/rules/backup.yml", "etc/prometh
 SILENT = 'api_pipeline_silent_seconds{part="worker",instance="app1-a"} api_dependency_up{dependency="redis",instance="app1-a"}'
 DISK = "node_filesystem_avail_bytes node_filesystem_size_bytes node_filesystem_readonly"
 INODES = "node_filesystem_files_free node_filesystem_files node_filesystem_readonly"
+RARE = "backup_recovery_point_timestamp_seconds backup_deadline_timestamp_seconds"
 WARNINGS = {
     "all is well": ("backup_recovery_point_timestamp_seconds", "mongodb", "0+60x60", "BackupLate", "60m", []),
     "late": ("backup_recovery_point_timestamp_seconds", "mongodb", "0x60", "BackupLate", "21m", ["warning"]),
     "very late": ("backup_recovery_point_timestamp_seconds", "mongodb", "0x60", "BackupLate", "41m", ["warning", "critical"]),
+    "a rare schedule": (RARE, "mongodb", "0x90; 4800x90", "BackupLate", "79m", []),
+    "late on a rare schedule": (RARE, "mongodb", "0x90; 4800x90", "BackupLate", "82m", ["warning", "critical"]),
     "buckets have longer": ("backup_recovery_point_timestamp_seconds", "minio", "0x60", "BackupLate", "41m", []),
     "failed once": ("backup_last_result", "redis", "1x10 0x5 1x60", "BackupFailing", "30m", []),
     "fails": ("backup_last_result", "redis", "1x10 0x60", "BackupFailing", "30m", ["warning"]),
