@@ -28,11 +28,14 @@
     ansible_become: false
     ansible_python_interpreter: "{{ ansible_playbook_python }}"
     __secrets_file: "{{ secrets_file | default(inventory_dir ~ '/group_vars/all/vault.yml') }}"
-    # In a project from `init`, this script names the default file.
+    # In a project from `init`, the environment's script names the default file, or else the project's first one.
+    __secrets_first_script: "{{ inventory_dir }}/../../tools/vault-password"
+    __secrets_own_script: "{{ __secrets_first_script }}-{{ inventory_dir | basename }}"
     __secrets_script: >-
-      {{ lookup('ansible.builtin.file', inventory_dir ~ '/../../tools/vault-password', errors='ignore') or '' }}
+      {{ lookup('ansible.builtin.file', __secrets_own_script, errors='ignore')
+         or lookup('ansible.builtin.file', __secrets_first_script, errors='ignore') or '' }}
     __secrets_default_file: >-
-      {{ __secrets_script | regex_findall('/[.]config/novacorrente/[^/]+/vault-password') | first | default('') }}
+      {{ __secrets_script | regex_findall('/[.]config/novacorrente/[^ ]+/vault-password') | first | default('') }}
     __secrets_password_file: >-
       {{ lookup('ansible.builtin.env', 'PLATFORM_VAULT_PASSWORD_FILE')
          or (__secrets_default_file and ('~' ~ __secrets_default_file) | expanduser) }}

@@ -28,6 +28,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.invent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import ROLES, role_variables
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import password_places
 from corrente.errors import Failure, Unreadable
 from corrente.project import Project
 from corrente.user_text import within_limits
@@ -37,9 +38,9 @@ VARS_PLUGINS = list(SETTINGS["VARIABLE_PLUGINS_ENABLED"])
 
 
 class Loader(DataLoader):
-    def __init__(self, needs_secrets: bool) -> None:
+    def __init__(self, project: Project, needs_secrets: bool) -> None:
         super().__init__()
-        self.needs_secrets = needs_secrets
+        self.project, self.needs_secrets = project, needs_secrets
 
     def load_from_file(self, file_name: str, *more: t.Any, **options: t.Any) -> t.Any:
         try:
@@ -47,7 +48,9 @@ class Loader(DataLoader):
         except vault.AnsibleVaultError:
             if not self.needs_secrets:
                 return {}
-            advice = "Put it into the file that tools/vault-password names, or set PLATFORM_VAULT_PASSWORD_FILE."
+            place = password_places.existing(str(self.project.root), self.project.directory.name)
+            file = place.file if place else "the file that tools/vault-password names"
+            advice = f"Put it into {file}, or name another file in PLATFORM_VAULT_PASSWORD_FILE."
             raise Unreadable(f"The password of {file_name} is missing or wrong.", advice) from None
         except AnsibleParserError as error:
             cause = syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}"
@@ -86,7 +89,7 @@ class Inventory:
 
     def __init__(self, project: Project, secrets: bool = True) -> None:
         """Reads the files as they are now. Without ``secrets`` it needs no key, and may lack what is encrypted."""
-        self.project, self.loader = project, Loader(secrets)
+        self.project, self.loader = project, Loader(project, secrets)
         # Ansible resolves the paths in ansible.cfg and in lookups from here. Commands have made theirs absolute.
         os.chdir(project.root)
         self.loader.set_basedir(str(project.root))

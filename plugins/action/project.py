@@ -35,6 +35,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._project imp
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import NEW_USER, Answers, InitError, read
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import files as secret_files
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import password_places
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_roles, all_secrets, required_variables
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest
 
@@ -99,7 +100,10 @@ class ActionModule(ActionBase):
             is_new = not os.path.lexists(os.path.join(self._root, inventory, "hosts.yml"))
             catalog = build(own_sources(), files.layout_of(answers).groups, lambda _host, variable: variable in files.switches_of(answers) or None)
             self._check_controller(answers, catalog)
-            secrets = self._secrets(answers, inventory)
+            has_vault = answers.secret_store == "vault"
+            self._place = password_places.for_init(self._root, answers.name, answers.environment, has_vault)
+            # The script is first: a run that is interrupted after it finds the password again.
+            secrets = [*files.password_script(self._place), *self._secrets(answers, inventory)]
             with open(self._known_hosts, "wb") as stream:
                 stream.write(first_login.known_keys(answers.hosts))
             hosts = self._inspect(answers) if answers.inspect_hosts and is_new and not self._task.check_mode else []
@@ -118,7 +122,7 @@ class ActionModule(ActionBase):
             result.update(self._write(answers, inventory, entries, secrets))
         except OSError as error:
             raise AnsibleActionFail(f"{error.filename or self._root} cannot be written: {error.strerror}. Fix that, and run this again.") from None
-        result.update(inventory=inventory, password_file=files.password_file(answers.name) if answers.secret_store == "vault" else "")
+        result.update(inventory=inventory, password_file=self._place.file if has_vault else "")
         result["notes"] = notes.notes_of(answers, is_new, bool(hosts)) + result["notes"]
         needed = [choice for entry in catalog.values() for choice in entry["images"]]
         if hosts and builds_on_server(answers, needed):
@@ -160,12 +164,22 @@ class ActionModule(ActionBase):
         keys = TreeFile(f"{inventory}/.known_hosts", read_file(self._known_hosts) or b"", "0644")
         # hosts.yml is last: a run that is interrupted before it starts over.
         wanted = sorted([*secrets, keys, *files.files_of(answers, packages, entries)], key=lambda item: item.path == f"{inventory}/hosts.yml")
+        wanted = [self._with_identity(item) if item.path == "ansible.cfg" else item for item in wanted]
         new = [item for item in wanted if not os.path.lexists(os.path.join(self._root, item.path))]
         there = {item.path: read_file(os.path.join(self._root, item.path)) or b"" for item in wanted if item not in new}
         kept = {item.path: item for item in wanted if item.path in there and there[item.path] != item.content and item is not keys}
         said, extended = [], False
+        if "ansible.cfg" in kept and self._place.script != password_places.SCRIPT:
+            settings = self._with_identity(TreeFile("ansible.cfg", there["ansible.cfg"], "0644"))
+            if settings.content != there["ansible.cfg"]:
+                said.append(f"Added {self._place.identity} to vault_identity_list in ansible.cfg.")
+                there["ansible.cfg"], extended = settings.content, True
+                if not self._task.check_mode:
+                    write_file(os.path.realpath(os.path.join(self._root, settings.path)), settings, None)
         if "ansible.cfg" in kept and (lines := existing.missing_settings(there["ansible.cfg"], kept["ansible.cfg"].content)):
             said += ["Your ansible.cfg lacks settings that the project needs. Add them before you go on:", *(f"  {line}" for line in lines)]
+        if extended:
+            del kept["ansible.cfg"]
         if kept.pop(".dockerignore", None) and (content := existing.with_inventories_ignored(there[".dockerignore"])) != there[".dockerignore"]:
             said.append("Added inventories to .dockerignore, so that no image gets the vault or the CA.")
             extended = True
@@ -174,6 +188,9 @@ class ActionModule(ActionBase):
         for item in () if self._task.check_mode else new:
             files.create(os.path.join(self._root, item.path), item)
         return {"changed": bool(new) or extended, "written": [item.path for item in new], "kept": list(kept), "notes": said}
+
+    def _with_identity(self, settings: TreeFile) -> TreeFile:
+        return TreeFile(settings.path, existing.with_identity(settings.content, self._place.identity), settings.mode)
 
     def _secrets(self, answers: Answers, inventory: str) -> list[TreeFile]:
         """The password comes before the vault, so that no interruption leaves a vault that nothing opens."""
@@ -184,7 +201,7 @@ class ActionModule(ActionBase):
             values["vault_team_chat_url"] = answers.alert_chat
         if answers.secret_store == "sops":
             return [TreeFile(f"{inventory}/{secret_files.SOPS_FILE}", secret_files.new_sops(values, answers.age_recipient), "0600")]
-        path = os.path.abspath(files.password_file(answers.name))
+        path = os.path.abspath(self._place.file)
         there = read_file(path)
         password = secret_files.random_secret().encode() if there is None else there.strip()
         if len(password) < SHORTEST_PASSWORD:

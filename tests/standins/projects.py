@@ -29,6 +29,12 @@ class Machine:
         (self.home / "project").mkdir(parents=True, exist_ok=True)
         return self.home / "project"
 
+    @property
+    def password_file(self) -> pathlib.Path:
+        """The file with the vault password of the project's first environment."""
+        script = (self.project / "tools/vault-password").read_text()
+        return self.home / script.partition("$HOME/")[2].partition("}")[0]
+
     def variables(self) -> dict[str, str]:
         inherited = {name: value for name, value in os.environ.items() if not name.startswith(("ANSIBLE_", "PLATFORM_", "XDG_")) and name != "CI"}
         return {

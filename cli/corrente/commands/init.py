@@ -15,7 +15,8 @@ import click
 import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.yaml_faults import slip_in
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, extras, files, typed
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, extras, typed
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import password_places
 from corrente import installation, playbooks, processes
 from corrente.compose import importing, reader
 from corrente.errors import Failure
@@ -173,6 +174,11 @@ def write_project(given: Answers, folder: pathlib.Path, imports: bool) -> int:
     return playbooks.start("init", [], variables, cwd=folder, env=environment)
 
 
+def password_file(root: pathlib.Path, environment: str, given: Answers) -> pathlib.Path:
+    """Returns the file with the environment's vault password. Before the playbook has chosen it, there is none."""
+    return pathlib.Path(password_places.for_init(str(root), str(given.get("name", "platform")), environment).file)
+
+
 def run_import(words: list[str], root: pathlib.Path) -> int:
     """In a new process, because Ansible reads the project's ansible.cfg when it is imported."""
     with processes.started([sys.executable, "-P", "-m", "corrente", *words], cwd=root) as process:
@@ -219,7 +225,7 @@ def init_command(file: pathlib.Path | None, compose: pathlib.Path | None, minima
     root, environment = folder / str(given.get("directory", ".")), str(given.get("environment", "prod"))
     # The playbook writes this file last.
     hosts_file = root / "inventories" / environment / "hosts.yml"
-    password = pathlib.Path(files.password_file(str(given.get("name", "platform"))))
+    password = password_file(root, environment, given)
     had_project, had_password = hosts_file.exists(), password.exists()
     words = ["-e", environment, "import", "compose", str(compose.absolute())] if compose else []
     not_imported = f"This run has not imported the services. Run `corrente {shlex.join(words)}`."
@@ -236,6 +242,7 @@ def init_command(file: pathlib.Path | None, compose: pathlib.Path | None, minima
         is_written = not status or (hosts_file.exists() and not had_project)
         import_status = run_import(words, root) if compose and is_written else 0
     # The question comes last, so that no work depends on its answer.
+    password = password_file(root, environment, given)
     if is_dialogue and password.exists() and not had_password:
         left = not_imported if import_status else "The project is not complete." if status else COMPLETE
         with when_ended(lambda: f"{left} Your copy of the password is not checked. Store {password} now."):

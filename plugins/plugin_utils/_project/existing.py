@@ -9,6 +9,7 @@ Private to this collection.
 from __future__ import annotations
 
 import configparser
+import re
 
 # The project does not work without these.
 NEEDED = ("vault_identity_list", "remote_user", "vars_plugins_enabled")
@@ -30,10 +31,18 @@ def missing_settings(there: bytes, wanted: bytes) -> list[str]:
         missing = []
         for name in names:
             value = ours.get(section, name, fallback="")
-            if value.lower() not in theirs.get(section, name, fallback="").lower():
+            if any(item not in theirs.get(section, name, fallback="").lower() for item in value.lower().split(", ")):
                 missing.append(f"{name} = {value}")
         lines += [f"[{section}]", *missing] if missing else []
     return lines
+
+
+def with_identity(settings: bytes, identity: str) -> bytes:
+    """Returns an ansible.cfg whose vault_identity_list has this entry too. It stays as it is if it has no such list."""
+    if identity in re.split(r"[,\s]+", settings_of(settings).get("defaults", "vault_identity_list", fallback="")):
+        return settings
+    start = rb"(?m)^vault_identity_list[ \t]*[=:][ \t]*(?=[^\s;])"
+    return re.sub(start, lambda found: found[0] + f"{identity}, ".encode(), settings)
 
 
 def with_inventories_ignored(dockerignore: bytes) -> bytes:

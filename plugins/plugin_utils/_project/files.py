@@ -17,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import extras, layout, templates
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.answers import Answers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.password_places import Place
 
 # The template of each path. Files that begin with a dot would be left out of the collection's archive.
 PROJECT = {
@@ -24,7 +25,6 @@ PROJECT = {
     ".dockerignore": "dockerignore",
     # An application's repository has a .gitignore of its own.
     "inventories/.gitignore": "gitignore",
-    "tools/vault-password": "vault-password.j2",
 }
 INVENTORY = {"hosts.yml": "hosts.j2", "group_vars/all/main.yml": "main.j2", "group_vars/all/apps.yml": "apps.j2"}
 MINIMAL_INVENTORY = {**INVENTORY, "group_vars/all/main.yml": "main-minimal.j2"}
@@ -67,13 +67,13 @@ def optional_images(answers: Answers) -> list[str]:
     return found
 
 
-def password_file(name: str) -> str:
-    """The same as in the project's tools/vault-password. Outside the project, so that no commit and no image can have it."""
-    return os.environ.get("PLATFORM_VAULT_PASSWORD_FILE") or os.path.expanduser(f"~/.config/novacorrente/{name}/vault-password")
+def password_script(place: Place) -> list[TreeFile]:
+    """Returns the script that prints a vault's password for Ansible."""
+    return templates.rendered({place.script: "vault-password.j2"}, {"password_folder": place.folder})
 
 
 def files_of(answers: Answers, packages: t.Sequence[str], entries: t.Sequence[t.Mapping[str, str | int]]) -> list[TreeFile]:
-    """All but the secrets and the lock file. ``packages`` are the controller's Python packages, and ``entries`` the variables of each host."""
+    """All but the secrets, their script and the lock file. ``packages`` are the controller's Python packages, and ``entries`` the variables of each host."""
     values = {
         **dataclasses.asdict(answers),
         "layout": layout_of(answers),

@@ -24,7 +24,7 @@ UNNEEDED = re.compile(
 # What `init` writes into the project's directory.
 OF_THE_PLATFORM = re.compile(
     r"inventories|playbooks|collections|site\.yml|ansible\.cfg"
-    r"|tools/(vault-password|ci|ci_decide\.py|requirements\.txt)"
+    r"|tools/(vault-password(-[\w-]+)?|ci|ci_decide\.py|requirements\.txt)"
 )
 MOST_FILES, MOST_NAMED, MOST_LINES = 50_000, 5, 2
 

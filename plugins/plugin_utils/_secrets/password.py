@@ -73,7 +73,8 @@ class Passwords:
         if not own:
             raise AnsibleError(f"The new vault needs a password, and {VARIABLE} is not set. {ADVICE}")
         if len(own) > 1:
-            raise AnsibleError(f"The run has {len(own)} vault passwords. Give only the one for the new vault.")
+            advice = f"Give only the one for the new vault, or name its file in {VARIABLE}."
+            raise AnsibleError(f"The run has {len(own)} vault passwords. {advice}")
         password = own.pop()
         if len(password) < MINIMUM_LENGTH:
             raise AnsibleError(f"The vault password has fewer than {MINIMUM_LENGTH} characters. {ADVICE}")

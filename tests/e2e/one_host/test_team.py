@@ -11,8 +11,6 @@ from harness import lab_images, pages
 
 pytestmark = pytest.mark.long
 
-VAULT_PASSWORD = ".config/novacorrente/platform/vault-password"
-
 
 def greeting(notes):
     return notes.site.run_in("other", "printenv", "GREETING")[1]
@@ -35,7 +33,7 @@ def awx(notes):
     notes.machine.succeed("sh", "-c", pages.command("docs/awx.md", "secrets_singly=true"))
     notes.machine.commit(notes.directory)
     container = Container(lab_images.execution_environment(), pathlib.Path(notes.variables["ANSIBLE_PRIVATE_KEY_FILE"]))
-    return Awx(notes.machine, "prod", notes.machine.home / VAULT_PASSWORD, "operator", container)
+    return Awx(notes.machine, "prod", notes.machine.password_file, "operator", container)
 
 
 def launch(awx, template, succeeds=True, **answers):
@@ -73,7 +71,7 @@ def test_the_steps_of_the_workflows_deploy_and_roll_back_from_a_fresh_checkout(n
         "CI": "true",
         "SSH_KEY": pathlib.Path(notes.variables["ANSIBLE_PRIVATE_KEY_FILE"]).read_text(),
         "ANSIBLE_PRIVATE_KEY_FILE": "/nowhere",
-        "VAULT_PASSWORD": (notes.machine.home / VAULT_PASSWORD).read_text(),
+        "VAULT_PASSWORD": notes.machine.password_file.read_text(),
     }
     runner.project.run("tools/ci", "deploy", "prod", **job)
     assert greeting(notes) == "second"

@@ -146,7 +146,7 @@ def test_an_older_project_gets_the_code_and_the_secrets_and_keeps_its_own_variab
     shop.edit(f"{ALL}/main.yml", "platform_derive_settings: true\n", yaml.safe_dump(settings))
     shop.edit(f"{ALL}/apps.yml", "hosts: app\n", "hosts: app\n    env: {REDIS_URL: 'redis://cache.example.org'}\n")
     secrets = {name: value for name, value in shop.vault().items() if not name.startswith("redis_")}
-    password = (shop.home / ".config/novacorrente/platform/vault-password").read_bytes().strip()
+    password = shop.password_file.read_bytes().strip()
     (shop.project / ALL / "vault.yml").write_bytes(files.new_vault(secrets, password))
     shown = shop.succeed(CORRENTE, "add", "redis")
     after, vault = shop.contents(), shop.vault()

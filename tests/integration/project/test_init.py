@@ -12,7 +12,7 @@ import typing as t
 
 import image_registry
 import pytest
-from plays import write_files
+from plays import REPOSITORY, write_files
 from projects import Machine
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import DEFAULT_SOURCES
@@ -115,8 +115,23 @@ def test_nothing_is_overwritten(machine: Machine) -> None:
     before = contents(machine)
     code, shown = machine.init(**{**ONE, "hosts": "192.0.2.6"})
     assert code == 0 and "changed=0" in shown and contents(machine) == before, shown
-    password = machine.home / ".config/novacorrente/platform/vault-password"
+    password = machine.password_file
     assert password.stat().st_mode & 0o777 == 0o600 and not any(password.read_bytes().strip() in content for content in before.values())
+
+
+def test_a_further_environment_gets_a_password_of_its_own(machine: Machine) -> None:
+    assert machine.init(**ONE, lock_images=False)[0] == 0
+    first = machine.password_file
+    code, shown = machine.init(**ONE, lock_images=False, environment="staging")
+    (second,) = machine.home.glob(".config/novacorrente/*/staging/vault-password")
+    assert code == 0 and "Added staging@tools/vault-password-staging" in shown, shown
+    assert first.read_text() != second.read_text()
+    machine.succeed("ansible-playbook", "playbooks/secrets.yml", "-i", "inventories/staging", "-e", "secrets_singly=0")
+    # A teammate who has got only the password of staging.
+    first.unlink()
+    machine.succeed(REPOSITORY / "tools/corrente", "-e", "staging", "secrets", "list")
+    code, shown = machine.run(REPOSITORY / "tools/corrente", "-e", "prod", "secrets", "list")
+    assert code != 0 and f"Put it into {first}" in shown, shown
 
 
 @pytest.mark.rare

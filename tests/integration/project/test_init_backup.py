@@ -103,7 +103,7 @@ def test_the_command_asks_for_a_channel_and_for_the_stored_password(tmp_path):
             child.expect(question)
             child.sendline(answer)
         child.expect("not the password.*manager")
-        password = (tmp_path / ".config/novacorrente/platform/vault-password").read_text().strip()
+        password = machine.password_file.read_text().strip()
         child.sendline(password)
         child.expect("Your copy is correct")
         assert child.wait() == 0

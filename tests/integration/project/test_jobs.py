@@ -40,13 +40,12 @@ SSH = '#!/bin/sh\necho "$*" >> "$HOME/ssh.log"\necho "The stand-in of ssh reache
 @pytest.fixture(scope="module")
 def awx(tmp_path_factory: pytest.TempPathFactory) -> Awx:
     machine = Machine(tmp_path_factory.mktemp("jobs"))
-    password = machine.home / ".config/novacorrente/platform/vault-password"
     write_files(machine.home, {"bin/ssh": SSH})
     code, shown = machine.init(
         hosts="192.0.2.5", domain="shop.example.org", image=IMAGE, operations_networks="127.0.0.1", services="mongodb,redis,neo4j", lock_images=False
     )
     assert code == 0, shown
-    hosts = machine.project / "inventories/prod/hosts.yml"
+    password, hosts = machine.password_file, machine.project / "inventories/prod/hosts.yml"
     hosts.write_text(hosts.read_text().replace("192.0.2.5", "127.0.0.1"))
     shared = machine.project / "inventories/prod/group_vars/all"
     images = dict.fromkeys(("nginx", "haproxy", "keepalived", "mongodb", "redis", "neo4j"), IMAGE)

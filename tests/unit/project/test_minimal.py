@@ -11,6 +11,7 @@ from plays import write_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import advice
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import shared_defaults
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, files, machines
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.password_places import SCRIPT, Place
 
 MAIN, HOSTS = "inventories/prod/group_vars/all/main.yml", "inventories/prod/hosts.yml"
 # The secrets, the keys of the hosts and the lock file.
@@ -38,7 +39,9 @@ EVERYTHING = {
 def written(more, **facts):
     given = answers.read({**GIVEN, "architecture": "amd64", **more})
     given = dataclasses.replace(given, **facts)
-    return {item.path: item.content.decode() for item in files.files_of(given, [], machines.variables_of(given, []))}
+    script = files.password_script(Place(SCRIPT, given.name))
+    items = [*script, *files.files_of(given, [], machines.variables_of(given, []))]
+    return {item.path: item.content.decode() for item in items}
 
 
 @pytest.mark.parametrize(
