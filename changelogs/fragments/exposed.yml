@@ -11,3 +11,8 @@ bugfixes:
     A drill fails if a page that works in production ends with an error such as 404, or in a redirect loop, on the
     restored data. That needs no ``probe``.
   - The alert ``BackupLate`` no longer fires between the backups of a rare schedule in ``backup_schedules``.
+security_fixes:
+  - >-
+    The edge hides the path of ``metrics`` and routes with ``hidden`` in all spellings, such as ``/METRICS``,
+    ``/metrics/`` and ``/metrics;a``. For such an application it also answers 404 to a path with the segment ``..``. A
+    Kubernetes Gateway hides the common cases of ``metrics``, with and without a trailing slash.

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import spellings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Entry
 
 Backend = dict[str, t.Any]
@@ -71,6 +72,17 @@ def restricted_lookalikes(route: t.Mapping[str, t.Any], others: t.Iterable[t.Map
     return sorted(found)
 
 
+def hidden_spellings(route: t.Mapping[str, t.Any], site: t.Iterable[t.Mapping[str, t.Any]]) -> list[str]:
+    """Returns patterns of the requests by which this route would reach a path that its tier hides on the ``site``."""
+    own = [each for each in site if each["tier"] == route["tier"]]
+    served = {each["path"] for each in own if not each["hidden"]}
+    hidden = [each for each in own if each["hidden"] and each["path"] not in served]
+    if route["hidden"] or route["redirect"] or not hidden:
+        return []
+    longer = [each for each in hidden if len(each["path"].rstrip("/")) > len(route["path"].rstrip("/"))]
+    return [spellings.PARENT, *sorted({spellings.pattern_of(each["path"], each["exact"]) for each in longer})]
+
+
 def literal(path: str) -> str:
     """A route's path in a regular expression."""
     return path.replace(".", "[.]").replace("+", "[+]")
@@ -111,8 +123,10 @@ def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[st
         locations = sites.setdefault("" if route["host"] == domain else route["host"], {})
         for match in matches_of(route):
             locations.setdefault(match, route)
-    for locations in sites.values():
+    for host, locations in sites.items():
+        site = [route for route in routes if (route["host"] or domain) == (host or domain)]
         for route in locations.values():
+            route["hides"] = hidden_spellings(route, site)
             route["lookalikes"] = lookalikes(route, locations.values())
             route["lookalikes"] += restricted_lookalikes(route, locations.values())
     return {

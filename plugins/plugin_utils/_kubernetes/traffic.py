@@ -60,6 +60,16 @@ def matches(kind: str, routes: list[Object], host: str, domain: str) -> list[Obj
     return [{"path": {"type": kind, "value": path}} for path in paths]
 
 
+def common_spellings(route: Object) -> list[Object]:
+    """Returns a hidden route in up to eight spellings, which is what a rule of the older Gateway API may have.
+
+    A regular expression would cover all, but each gateway may refuse one, or rank it below the prefixes.
+    """
+    path = route["path"].rstrip("/")
+    cases = (path, path.lower(), path.upper(), path.title())
+    return [{**route, "path": f"{case}{end}" or "/"} for case in cases for end in ("", "/")]
+
+
 def http_routes(app: Object, service: str, gateway: Object, domain: str) -> dict[str, Object]:
     """By host name, since the rules of a route apply to all its names."""
     parent = {key: gateway[key] for key in ("name", "namespace") if gateway[key]}
@@ -68,8 +78,10 @@ def http_routes(app: Object, service: str, gateway: Object, domain: str) -> dict
     for host in dict.fromkeys(route["host"] or domain for route in app["routes"]):
         served = matches("PathPrefix", app["routes"], host, domain)
         rules = [{"matches": served, "backendRefs": [{"name": service, "port": 80}]}]
-        hidden = matches("Exact", exposure.hidden_metrics(app), host, domain)
-        if hidden and app["metrics"].partition("?")[0] not in [match["path"]["value"] for match in served]:
+        paths = [match["path"]["value"] for match in served]
+        spelled = [each for route in exposure.hidden_metrics(app) for each in common_spellings(route)]
+        hidden = matches("Exact", [each for each in spelled if each["path"] not in paths], host, domain)
+        if hidden and app["metrics"].partition("?")[0] not in paths:
             # The gateway itself answers a rule without a backend, with an error.
             rules.append({"matches": hidden})
         found[host] = {"parentRefs": parents, "hostnames": [host], "rules": rules}

@@ -82,7 +82,8 @@ def test_metrics_do_not_open_the_application_s_port():
 @pytest.mark.parametrize(("routes", "hidden"), [(["/"], True), (["/api"], False), (["/", "/metrics"], False)])
 def test_a_gateway_does_not_serve_the_metrics(routes, hidden):
     rules = of_kind(wanted(cluster=with_gateway(), routes=routes, metrics="/metrics"), "HTTPRoute")["spec"]["rules"]
-    assert rules[1:] == [{"matches": [{"path": {"type": "Exact", "value": "/metrics"}}]}] * hidden
+    paths = ["/metrics", "/metrics/", "/METRICS", "/METRICS/", "/Metrics", "/Metrics/"]
+    assert rules[1:] == [{"matches": [{"path": {"type": "Exact", "value": path}} for path in paths]}] * hidden
 
 
 @pytest.mark.parametrize(
