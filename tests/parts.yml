@@ -42,11 +42,11 @@ imported:
 incidents:
   run: >-
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
-    tests/e2e/one_host/test_boot.py tests/e2e/one_host/test_health.py
+    tests/e2e/one_host/test_boot.py
   lane: one-host
-  minutes: 15
+  minutes: 9
   paths: [docs/runbooks, docs/guides/run-a-database.md, playbooks, roles/app, roles/backup, programs/copies,
-          programs/ops, "plugins/*/_copies", "plugins/*/_health", examples/mariadb]
+          programs/ops, "plugins/*/_copies", examples/mariadb]
 team:
   run: pytest tests/e2e/one_host/test_team.py
   lane: one-host
@@ -247,6 +247,12 @@ watched-release:
   minutes: 6
   rare: true
   paths: ["plugins/*/_host/release_watch.py", programs/watch/new_releases.py]
+health:
+  run: pytest tests/e2e/one_host/test_health.py
+  lane: one-host
+  minutes: 6
+  rare: true
+  paths: ["plugins/*/_health", "plugins/*/_host/backup_health.py", "programs/copies/drill*", cli/corrente/health.py]
 verdict:
   run: pytest tests/e2e/one_host/test_verdict.py
   lane: one-host

@@ -39,9 +39,9 @@ VARS_PLUGINS = list(SETTINGS["VARIABLE_PLUGINS_ENABLED"])
 
 
 class Loader(DataLoader):
-    def __init__(self, needs_secrets: bool) -> None:
+    def __init__(self, project: Project, needs_secrets: bool) -> None:
         super().__init__()
-        self.needs_secrets = needs_secrets
+        self.project, self.needs_secrets = project, needs_secrets
 
     def load_from_file(self, file_name: str, *more: t.Any, **options: t.Any) -> t.Any:
         try:
@@ -49,7 +49,9 @@ class Loader(DataLoader):
         except vault.AnsibleVaultError:
             if not self.needs_secrets:
                 return {}
-            raise vault_password.failure(file_name, SETTINGS["DEFAULT_VAULT_PASSWORD_FILE"] or "") from None
+            configured = [SETTINGS["DEFAULT_VAULT_PASSWORD_FILE"], *SETTINGS["DEFAULT_VAULT_IDENTITY_LIST"]]
+            source = vault_password.source_of(self.project.root, self.project.directory.name, configured)
+            raise vault_password.failure(file_name, source) from None
         except AnsibleParserError as error:
             cause = syntax_error(DataLoader(), [file_name]) or f"{file_name}: {error}"
             raise Unreadable(cause, "Correct it.") from None
@@ -87,7 +89,7 @@ class Inventory:
 
     def __init__(self, project: Project, secrets: bool = True) -> None:
         """Reads the files as they are now. Without ``secrets`` it needs no key, and may lack what is encrypted."""
-        self.project, self.loader = project, Loader(secrets)
+        self.project, self.loader = project, Loader(project, secrets)
         # Ansible resolves the paths in ansible.cfg and in lookups from here. Commands have made theirs absolute.
         os.chdir(project.root)
         self.loader.set_basedir(str(project.root))

@@ -6,16 +6,25 @@ from __future__ import annotations
 import os
 import pathlib
 import re
+import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.password import VARIABLE
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.password_places import SCRIPT
 from corrente.errors import Unreadable
 
-VARIABLE = "PLATFORM_VAULT_PASSWORD_FILE"
 # The line of tools/vault-password that names the file.
 DEFAULT = re.compile(rf'^file="\$\{{{VARIABLE}:-(.*)\}}"$', re.MULTILINE)
 
 
+def source_of(root: pathlib.Path, environment: str, configured: t.Iterable[str | None]) -> str:
+    """Returns the file or script, of those that ansible.cfg names, that should give the environment's password."""
+    sources = [str(root / os.path.expanduser(each.rpartition("@")[2])) for each in configured if each]
+    own = [str(root / script) for script in (f"{SCRIPT}-{environment}", SCRIPT)]
+    return next((each for each in (*own, *sources) if each in sources), "")
+
+
 def file_of(source: str) -> str:
-    """Returns the file that Ansible's `vault_password_file` leads to. Empty if a script of the user's own decides."""
+    """Returns the file that a source of the password leads to. Empty if a script of the user's own decides."""
     if not os.access(source, os.X_OK):
         return source
     named = DEFAULT.search(pathlib.Path(source).read_text(encoding="utf-8", errors="replace"))

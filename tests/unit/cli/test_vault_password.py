@@ -14,7 +14,7 @@ def script_of_a_new_project(tmp_path, monkeypatch):
     monkeypatch.setenv("HOME", str(tmp_path))
     monkeypatch.delenv(vault_password.VARIABLE, raising=False)
     script = tmp_path / "vault-password"
-    script.write_text(pathlib.Path(ROLES, "init/files/vault-password.j2").read_text().replace("<< name >>", "shop"))
+    script.write_text(pathlib.Path(ROLES, "init/files/vault-password.j2").read_text().replace("<< password_folder >>", "shop"))
     script.chmod(0o755)
     return str(script)
 
@@ -29,6 +29,20 @@ def test_a_wrong_password_has_the_file_that_the_variable_names(tmp_path, monkeyp
     monkeypatch.setenv(vault_password.VARIABLE, str(tmp_path / "other"))
     message = vault_password.failure("vault.yml", script).message
     assert f"is wrong. It was read from {tmp_path}/other." in message and "hunter1" not in message
+
+
+@pytest.mark.parametrize(
+    ("environment", "configured", "source"),
+    [
+        ("prod", [None, "platform@tools/vault-password"], "/shop/tools/vault-password"),
+        ("prod", [None, "qa@tools/vault-password-qa", "platform@tools/vault-password"], "/shop/tools/vault-password"),
+        ("qa", [None, "qa@tools/vault-password-qa", "platform@tools/vault-password"], "/shop/tools/vault-password-qa"),
+        ("prod", ["/keys/shop"], "/keys/shop"),
+        ("prod", [None], ""),
+    ],
+)
+def test_the_source_of_an_environment(environment, configured, source):
+    assert vault_password.source_of(pathlib.Path("/shop"), environment, configured) == source
 
 
 def test_the_script_of_a_clone_leads_to_the_file_of_its_lab(monkeypatch):
