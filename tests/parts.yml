@@ -247,6 +247,12 @@ watched-release:
   minutes: 6
   rare: true
   paths: ["plugins/*/_host/release_watch.py", programs/watch/new_releases.py]
+reinstalled:
+  run: pytest tests/e2e/one_host/test_reinstalled.py
+  lane: one-host
+  minutes: 8
+  rare: true
+  paths: ["plugins/*/_rollout/sequences/empty_stores.py", playbooks/internal/tasks/read_backups.yml]
 health:
   run: pytest tests/e2e/one_host/test_health.py
   lane: one-host

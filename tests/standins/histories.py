@@ -75,6 +75,8 @@ class Step:
 
 
 class World:
+    was_lost = False
+
     def __init__(self, platform, folder):
         names, placement = PLATFORMS[platform]
         self.owner, self.now, self.runs = f"{os.getuid()}:{os.getgid()}", 2e9, 0
@@ -279,9 +281,10 @@ class World:
         made = self.attempt(step, "deploy", must_succeed=was_whole)
         promise(not was_whole or made.has_served, "The platform has not served throughout its growth.")
 
-    def do_loss(self, _step):
+    def do_loss(self, step):
         """All hosts are replaced by empty ones. The backup directory is kept."""
         self.backups.lose()
+        self.was_lost = True
         for host in self.hosts.values():
             host.erase()
             host.is_on, self.graphs[host.name] = True, self.backups.epoch
@@ -290,6 +293,11 @@ class World:
         self.writes = [each for each in self.writes if each in kept]
         self.unfinished, self.known, self.attempted = "recovery", None, None
         self.advice, self.withdrawn, self.undone = [], None, None
+        # Half of the operators try a deployment first.
+        if step.seed % 2:
+            made = self.attempt(step, "deploy")
+            promise(not any(host.members() for host in self.hosts.values()), "A store has started empty.")
+            promise("`corrente recover`" in " ".join(made.run.problems()), "Nobody is told of the recovery.")
 
     def do_recovery(self, step):
         backups = self.backups

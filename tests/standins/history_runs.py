@@ -3,6 +3,7 @@
 
 import dataclasses
 import functools
+import json
 import os
 import pathlib
 import re
@@ -322,6 +323,11 @@ class Attempt:
             return {"stdout": "\n".join(f"{host.root}/{name}/current" for name in host.members())}
         if command == f"test -d {host.root}/journal":
             return {"failed": not os.path.isdir(f"{host.root}/journal"), "msg": ""}
+        if command.endswith("echo holds; fi"):
+            # Hosts that have replaced lost ones have only the repository.
+            return {"stdout": "holds" if f"repositories/backup/{STORE};" in command and self.world.was_lost else ""}
+        if command.startswith("platform-backup status"):
+            return {"stdout": json.dumps({STORE: {"reach": ["2026-01-01T00:00:00Z"] * 2, "silent": []}})}
         if f"{holds.HELD}/" in command or holds.PAGE in command:
             return self.change_marks(command.replace(holds.HELD, f"{host.root}/held"))
         return self.world.backups.answer(command, given) if "backup" in command else {}

@@ -17,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.cal
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.place import Tasks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.empty_stores import EmptyStores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import results
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import turns
 
@@ -79,7 +80,9 @@ class Playbook(Engine):
         inputs = types.SimpleNamespace(raw=None, templar=None, groups=self.groups, deployed=deployed)
         site = types.SimpleNamespace(context=lambda: inputs, checks=self.run.dry)
         site.value = lambda name, host="": self.settings.get(name)
-        with mock.patch.object(sequences, "Stores", lambda _variables, _templar: data):
+        # These phases ask for the stores later.
+        guard = EmptyStores(self, lambda: (data, self.groups["backup"][0]))
+        with mock.patch.multiple(sequences, Stores=lambda *_given: data, EmptyStores=lambda *_given: guard):
             return sequences.phases_of(sequence, site, self)
 
     def run_tasks(self, tasks, host):

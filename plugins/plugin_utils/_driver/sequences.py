@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import functools
 import json
 
 from .._backup.inventory import Stores
@@ -11,6 +12,7 @@ from .._rollout.engine import Engine, Phase
 from .._rollout.run.place import Tasks, Work
 from .._rollout.sequences import deployment, restore
 from .._rollout.sequences.data_rollback import DataRollback
+from .._rollout.sequences.empty_stores import EmptyStores
 from .._rollout.sequences.ending import Ending
 from .._rollout.sequences.recovery import Recovery
 from .._rollout.sequences.set_up import SetUp
@@ -25,7 +27,8 @@ def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
     """Some are parts of a run, for a playbook that has plays of its own in between."""
     match name:
         case "deployment":
-            return deployment.deployment(engine)
+            empty_stores = EmptyStores(engine, functools.cache(lambda: stores_and_backup_host(site)))
+            return deployment.deployment(engine, guards=empty_stores.phases())
         case "validation":
             return Validation(engine, deploys=engine.flag("__validate_deploys")).phases()
         case "one tier":

@@ -62,13 +62,14 @@
   ansible.builtin.include_tasks: neo4j_member.yml
   loop: >-
     {{ __backup_members | reject('in', lookup('novacorrente.platform.hosts', 'off')) | list
-       if inventory_hostname == lookup('novacorrente.platform.hosts', 'acting', group='backup') else [] }}
+       if inventory_hostname == lookup('novacorrente.platform.hosts', 'acting', group='backup')
+          and __backup_only_reads is undefined else [] }}
   loop_control:
     loop_var: __backup_member
 
 - name: Tell the drill how to start the applications
   novacorrente.platform.app_copy: {do: drill}
-  when: not ansible_check_mode
+  when: not ansible_check_mode and __backup_only_reads is undefined
 
 - name: Keep the services and the timers running
   novacorrente.platform.files:
@@ -90,4 +91,4 @@
 
 - name: Keep the controller's secrets in escrow
   ansible.builtin.include_tasks: escrow.yml
-  when: backup_escrow_recipient | length > 0
+  when: backup_escrow_recipient | length > 0 and __backup_only_reads is undefined

@@ -127,8 +127,10 @@ __backup_together: "{{ __backup_scheduled | rejectattr('value.follows') | map(at
   | reject('in', backup_schedules) | list }}"
 
 # Old snapshots are removed by each host, as nobody else may.
+# With `__backup_only_reads`, the stores have not started yet.
 __backup_timers: >-
-  {{ [] if backup_paused | bool else ['platform-backup-prune.timer', 'platform-backup-room.timer']
+  {{ [] if backup_paused | bool or __backup_only_reads is defined
+     else ['platform-backup-prune.timer', 'platform-backup-room.timer']
      + (['platform-backup-copies.timer'] if __backup_copies else [])
      + ((__backup_scheduled | map(attribute='key') | map('regex_replace', '^(.*)$', 'platform-backup@\1.timer') | list)
         + (['platform-backup-base.timer'] if 'mongodb' in __backup_tiers else [])

@@ -15,8 +15,11 @@ from .set_up import SetUp
 from .validation import Validation
 
 
-def deployment(engine: Engine, recovered: t.Sequence[str] = ()) -> list[Phase]:
-    """Brings the hosts and all members to what the inventory describes. A recovery names its ``recovered`` stores."""
+def deployment(engine: Engine, recovered: t.Sequence[str] = (), guards: t.Sequence[Phase] = ()) -> list[Phase]:
+    """Brings the hosts and all members to what the inventory describes.
+
+    A recovery names its ``recovered`` stores. The ``guards`` may end the run when the hosts are set up.
+    """
     set_up, ending = SetUp(engine), Ending(engine)
     return [
         *Validation(engine, deploys=True).phases(),
@@ -30,6 +33,7 @@ def deployment(engine: Engine, recovered: t.Sequence[str] = ()) -> list[Phase]:
         set_up.ask_other_hosts,
         # Only now does the run know what the hosts in no tier have.
         set_up.confirm_removals,
+        *guards,
         set_up.announce_leftovers,
         engine.stage,
         set_up.install_other_packages,
