@@ -29,6 +29,7 @@
   import_playbook: internal/run.yml
   vars:
     rollout_sequence: recovery
+    __validate_as_deployed: true
     options_whole: true
     options_no_tier: name the tiers by restore_tier
     __recovery_holds: true
@@ -53,6 +54,7 @@
   import_playbook: internal/run.yml
   vars:
     rollout_sequence: end of recovery
+    __validate_as_deployed: true
     __recovery_holds: true
     image_scan_gate: false
     # No release runs that a test could compare with.

@@ -12,6 +12,7 @@
 # - `maintenance_hosts`: a host pattern. Default: all managed hosts.
 - name: Validate the inventory and the hosts
   import_playbook: validate.yml
+  vars: {__validate_as_deployed: true}
 
 - name: Take the lock and clean up after a run that died
   import_playbook: internal/open.yml

@@ -12,7 +12,7 @@
 # - `restore_check`: `false` skips loading and checking the backup in temporary servers before a member stops.
 - name: Check the backups, and set the old members aside
   import_playbook: internal/run.yml
-  vars: {rollout_sequence: rebuild, options_whole: true}
+  vars: {rollout_sequence: rebuild, options_whole: true, __validate_as_deployed: true}
 
 - name: Build and restore the tiers
   import_playbook: disaster_recovery.yml

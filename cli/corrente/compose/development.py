@@ -9,6 +9,12 @@ import pathlib
 import re
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
+    development,
+    placeholder_keys,
+    spec,
+    unsafe,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import named
 from corrente import variables
@@ -19,37 +25,17 @@ from corrente.secret_store import variable_for
 from corrente.user_text import read_text
 from corrente.yaml_tree import Template
 
-# The names of variables, with the values that are for development.
-SWITCHES = {
-    r"(?!NO_?|DISABLE)(.*_)?(DEBUG|RELOAD|DEV(ELOPMENT)?)(_MODE|_ENABLED)?": r"1|true|yes|on|\*",
-    r"(.*_)?(ENV(IRONMENT)?|MODE|STAGE|PROFILES?(_ACTIVE)?|CONFIG(URATION)?)": r"dev(elopment)?|local|debug",
-    r".*_OPT(ION)?S": r".*(jdwp|--inspect).*",
-    r".*SETTINGS(_MODULE)?": r".*[._](dev\w*|local)",
-}
-SERVERS = re.compile(
-    r"\b(runserver\w*|nodemon|ts-node-dev|(npm|yarn|pnpm|bun)( run)? (start:)?dev|(next|nuxt|fastapi) dev|ng serve"
-    r"|artisan serve|flask run|php -S|dotnet watch|debugpy|react-scripts start)\b|--(reload|debug|watch|inspect)\b"
-    r"|tail -f /dev/null|sleep infinity"
-)
 # Lines of source code that no variable overrides, and what each is.
 LINES = {
     r"^DEBUG *= *True\b|\.run\(.*\bdebug *= *True": "turns on debugging",
     r"^ALLOWED_HOSTS *= *\[( *['\"](localhost|[\d.]+)['\"],?)* *\]": "has ALLOWED_HOSTS without the site's name",
     r"^SECRET_KEY *= *\(?\s*['\"]": "has the SECRET_KEY",
 }
-KEY_NAME = re.compile(r"(?i)(SECRET|KEY(_BASE)?|PASS(WORD|WD|PHRASE)?|PWD?|TOKEN|SALT|PEPPER|_PAT)$")
-PLACEHOLDER = re.compile(r"(?i)(change|replace)[ _-]?(me|this|it|with)|\byour[ _-]|insecure")
-FOR_A_SERVER = re.compile(r"(?i)DB|DATA|SQL|PG|POSTGRES|MONGO|REDIS|NEO4J|RABBIT|AMQP|BROKER|MINIO|S3|AWS|ELASTIC")
 
 
 def switches_of(service: Service) -> list[str]:
     built_in = {name: value for word, name, value in builds.declared_variables(service.dockerfile) if word == "ENV"}
-    found = []
-    for name, value in {**built_in, **service.environment}.items():
-        for names, values in SWITCHES.items():
-            if re.fullmatch(values, value.strip("\"'").lower()) and re.fullmatch(names, name.upper()):
-                found.append(name)
-    return found
+    return [name for name, value in {**built_in, **service.environment}.items() if development.is_switch(name, value)]
 
 
 def note_debugging(service: Service, _stack: Stack, target: Target) -> None:
@@ -59,11 +45,20 @@ def note_debugging(service: Service, _stack: Stack, target: Target) -> None:
         service.note(f"It goes public with settings for development: {', '.join(switches)}. Change them in env.")
     context = builds.context_of(service, target.root)
     program = " ".join([builds.program_of(service), *(builds.scripts(service, context) if context else ())])
-    if server := SERVERS.search(program):
+    if server := development.tool_in(program):
         effect = "which is for development, and may show its code or not answer visitors"
-        service.note(f"It goes public with `{server[0]}`, {effect}. Give it a command for production.")
+        service.note(f"It goes public with `{server}`, {effect}. Give it a command for production.")
     if context and (fixed := list(fixed_settings(context, target.root))):
         service.note(f"Its code goes public as it is: {named(fixed)}. Use variables there.")
+    if "routes" in service.entry or "tcp_ports" in service.entry:
+        note_refusal(service)
+
+
+def note_refusal(service: Service) -> None:
+    app = spec.parse(service.app, service.entry, ("env", "secrets", *spec.COMMANDS))[0]
+    if keys := [key for key, _effect in development.debugging(app)]:
+        ways = f"Change that, or accept the risk with `{unsafe.accepting(app, keys)}`"
+        service.note(Urgent(f"A deployment refuses a public application with this {' and '.join(keys)}. {ways}."))
 
 
 def fixed_settings(context: pathlib.Path, root: pathlib.Path) -> t.Iterator[str]:
@@ -91,12 +86,14 @@ def withhold_keys(stack: Stack, target: Target) -> None:
     logins = {value for each in servers for value in each.entry.get("secrets", {}).values()}
     for service in (each for each in stack.apps if each not in servers):
         for name, value in service.entry.get("secrets", {}).items():
-            is_login = (value in logins and FOR_A_SERVER.search(name)) or any(f":{each}@" in value for each in logins)
+            is_shared = value in logins and placeholder_keys.FOR_A_SERVER.search(name)
+            is_login = is_shared or any(f":{each}@" in value for each in logins)
             if is_login or name in service.rewritten or not variables.looks_secret(name, value):
                 continue
             known = [file for file, text in in_git.items() if value in text]
             is_random = variables.looks_secret("", value)
-            if PLACEHOLDER.search(value) or (known and KEY_NAME.search(name) and not is_random):
+            is_guessable = known and placeholder_keys.KEY_NAME.search(name) and not is_random
+            if is_guessable or placeholder_keys.is_placeholder(value):
                 service.withheld.append(name)
                 service.put("secrets", name, Template(f"{{{{ {variable_for(service.app, ['secrets', name])} }}}}"))
                 commands[name] = f"{commands.get(name, f'secrets set {name}')} --app {service.app}"

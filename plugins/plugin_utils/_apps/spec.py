@@ -82,6 +82,7 @@ class Application(t.TypedDict):
     routes: list[routes.Route]
     logins: dict[str, str]
     tcp_ports: dict[int, int]
+    accept_unsafe: list[str]
     sticky: str
     maintenance: bool
     retry: bool
@@ -199,6 +200,7 @@ KEYS: dict[str, Key] = {
     "routes": Key(v.list_of(routes.route), [], shapes=True, web=True),
     "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
     "tcp_ports": Key(v.tcp_ports, {}, shapes=True, web=True),
+    "accept_unsafe": Key(v.list_of(v.matching(r"[\w.-]+", "the name of a variable, command or entrypoint")), []),
     "sticky": Key(sticky, "", shapes=True, web=True),
     "maintenance": Key(v.boolean, False, shapes=True, web=True),
     "retry": Key(v.boolean, True, shapes=True, web=True),

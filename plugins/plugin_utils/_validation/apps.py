@@ -12,7 +12,7 @@ import datetime
 import typing as t
 
 from ...module_utils._base.parallel import together
-from .._apps import host_names, image, ownership, records, references, services, sharing, spec
+from .._apps import host_names, image, ownership, records, references, services, sharing, spec, unsafe
 from .._apps.cautions import cautions
 from .._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
 from .._apps.load import Inventory, clusters_of
@@ -140,6 +140,8 @@ def read_app(name: str, inventory: Inventory, providers: services.Providers) -> 
     if "kind" in app:
         problems += references.problems(app, providers)
         problems += cautions(app, given, str(inventory.value("platform_time_zone", "Etc/UTC")), datetime.date.today())
+        # A preset has no entry that could accept a finding. Its secrets are checked as those of the platform.
+        problems += () if name in inventory.presets else unsafe.problems(app)
     return app, problems
 
 

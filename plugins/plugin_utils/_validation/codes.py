@@ -118,6 +118,8 @@ CODES: dict[str, Code] = {
     "APP_EXTERNAL_TLS": Code(WARNING, False, "A service outside the platform is used without verified TLS."),
     "APP_REFERENCE": Code(ERROR, False, "An application has a reference to a value that does not exist."),
     "APP_ROUTE": Code(ERROR, False, "Two routes are equal, or there is no edge for a route."),
+    "APP_PUBLIC_PLACEHOLDER": Code(ERROR, False, "A public application has a placeholder as a key or password."),
+    "APP_PUBLIC_DEBUG": Code(ERROR, False, "A public application has a debugger or a development server."),
     "APP_PORT": Code(ERROR, False, "An application's host ports are taken."),
     "APP_VOLUME": Code(ERROR, False, "An application takes a volume from one that does not have it on its hosts."),
     "APP_DATA_LEFT": Code(ERROR, False, "An application would go on without data that it has now."),

@@ -18,6 +18,7 @@ from ansible.errors import AnsibleActionFail
 
 from ...module_utils._base.inert import hide_secrets
 from ...module_utils._base.tunnel import divert
+from .._apps import unsafe
 from .._apps.build import image_name
 from .._apps.image import pinned
 from .._apps.load import Inventory, survey
@@ -125,6 +126,9 @@ class Validation:
         self.findings = accept_risks(findings.sorted(), risks)
         if self._variables.get("__validate_before_images"):
             self.findings = [finding for finding in self.findings if not waits_for_images(finding)]
+        # A recovery or a reboot brings back what has run before, and must not wait for a decision.
+        if self._variables.get("__validate_as_deployed"):
+            self.findings = [finding for finding in self.findings if finding.code not in unsafe.CODES]
         for finding in self.findings:
             for field in ("message", "value", "accepted", "fix"):
                 if text := getattr(finding, field):

@@ -158,6 +158,8 @@ def follow(shown, notes):
         )
     for app, volume in re.findall(r"(\w+): The volume at .* If not, remove the volume (\w+)", shown):
         notes.edit(lambda apps, app=app, volume=volume: apps[app]["volumes"].pop(volume))
+    for app, line in re.findall(r"(\w+): A deployment refuses .* `(accept_unsafe: .*)`", shown):
+        notes.edit(lambda apps, app=app, line=line: apps[app].update(yaml.safe_load(line)))
     for line in re.findall(r"`(corrente env import .*?)`", shown):
         notes.type(line)
 

@@ -143,6 +143,11 @@ CASES = {
     ),
     "private debugging": (["a: {image: x, environment: [DEBUG=1, SECRET_KEY=hush]}"], {}, "has found nothing"),
     "debugging that is off": (["a: {image: x, ports: ['80:80'], environment: [DEBUG=0]}"], {}, "has found nothing"),
+    "debugging that a deployment refuses": (
+        ["a: {image: x, command: flask run, ports: ['80:80'], environment: [FLASK_DEBUG=1]}"],
+        {"a.accept_unsafe": None},
+        "accept the risk with `accept_unsafe: [FLASK_DEBUG, command]`",
+    ),
     "debugging in the code": ([PUBLIC], {}, "web/main.py turns on debugging", {"web/main.py": "DEBUG = True"}),
     "a server for development": (
         [PUBLIC],

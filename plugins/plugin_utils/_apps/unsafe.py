@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Refuses placeholders and debuggers in an application that visitors can reach, unless its entry accepts them. Pure."""
+
+from __future__ import annotations
+
+import typing as t
+
+from . import routes
+from .development import debugging
+from .placeholder_keys import placeholders
+from .spec import App, AppProblem
+
+PLACEHOLDER, DEBUG = CODES = ("APP_PUBLIC_PLACEHOLDER", "APP_PUBLIC_DEBUG")
+
+
+def is_public(app: App) -> bool:
+    """Tells whether anybody can reach the application without a login at the edge."""
+    return bool(app["tcp_ports"]) or any(
+        not route["login"] and (not route["allow"] or any(network.endswith("/0") for network in route["allow"])) for route in routes.served(app["routes"])
+    )
+
+
+def name_of(key: str) -> str:
+    """Returns what `accept_unsafe` calls a key: DEBUG for env.DEBUG, and command for command."""
+    return key.partition(".")[2] or key
+
+
+def accepting(app: App, keys: t.Iterable[str]) -> str:
+    """Returns the line of the entry that accepts these keys, and those that it accepts already."""
+    return f"accept_unsafe: [{', '.join(dict.fromkeys([*app['accept_unsafe'], *map(name_of, keys)]))}]"
+
+
+def problems(app: App) -> t.Iterator[AppProblem]:
+    """Yields an error for each placeholder, debugger and development server. None has a value."""
+    if not is_public(app) or "accept_unsafe" in app["unread"]:
+        return
+    name = app["name"]
+    found = {key: (PLACEHOLDER, "is a placeholder") for key in placeholders(app)}
+    found |= {key: (DEBUG, effect) for key, effect in debugging(app)}
+    found = {key: each for key, each in found.items() if name_of(key) not in app["accept_unsafe"]}
+    otherwise = "or an application without tcp_ports whose routes all have login or allow"
+    for key, (code, effect) in found.items():
+        if code == DEBUG:
+            accepted = "a setting for production"
+            fix = "Turn it off." if "." in key else "Give it a command for production."
+        else:
+            accepted = "a value that nobody can guess"
+            command = f"`corrente secrets set {name_of(key)} --app {name}`"
+            fix = "Give it a new value." if key.startswith("secret_files.") else f"Set a new value with {command}."
+        # One line for all, since an entry can have the key only once.
+        fix += f" To accept the risk, write `{accepting(app, found)}` in the entry {name}."
+        problem = f"{effect}, and visitors can reach {name}"
+        yield AppProblem(name, key, None, problem, f"{accepted}, {otherwise}", code, fix=fix)
