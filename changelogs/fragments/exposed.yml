@@ -8,7 +8,7 @@ breaking_changes:
     --new-vault-password-file`` with a new file at that path.
 bugfixes:
   - >-
-    A drill fails if a page that works in production ends with an error such as 404, or in a redirect loop, on the
+    A drill fails if a page that works in production ends with an error such as 404, or in a dead redirect, on the
     restored data. That needs no ``probe``.
   - The alert ``BackupLate`` no longer fires between the backups of a rare schedule in ``backup_schedules``.
 security_fixes:

@@ -3,43 +3,28 @@
 
 from __future__ import annotations
 
-import contextlib
-import functools
-import http.client
-import os
 import pathlib
-import socket
 import typing as t
 
-from ...plugins.module_utils._host.page_ends import End, end_of
+from ...plugins.module_utils._pages import asking, single
+from ...plugins.module_utils._pages.browser import LIMITED, PAGE
 from ..backup_base.settings import Failure, Json, Settings
-from . import drill_verdict, pages, recipe
+from . import pages, recipe
 
 
-def connection_to(path: pathlib.Path) -> http.client.HTTPConnection:
-    """Connects to a release in a copy. The whole path may be longer than the address of a socket can be."""
-    connection = http.client.HTTPConnection("release.invalid")
-    with contextlib.ExitStack() as stack, socket.socket(socket.AF_UNIX) as opened:
-        folder = os.open(path.parent, os.O_PATH)
-        stack.callback(os.close, folder)
-        opened.settimeout(pages.TIMEOUT)
-        opened.connect(f"/proc/self/fd/{folder}/{path.name}")
-        connection.sock = opened.dup()
-    return connection
-
-
-def in_production(settings: Settings, app: str, paths: list[str]) -> dict[str, End]:
-    """Returns how the paths end in production. It is empty if no host says, as one of an older version does not."""
+def working_in_production(settings: Settings, app: str, paths: list[str]) -> list[str]:
+    """Returns those of the paths that a host has found to work. One of an older version does not say."""
     try:
-        found = recipe.ask_hosts(settings, app, "pages", paths=paths)
+        return list(recipe.ask_hosts(settings, app, "pages", paths=paths).get("working", ()))
     except Failure:
-        return {}
-    return {path: End(*end) for path, end in found.get("ends", {}).items()}
+        return []
 
 
 def problem_of(settings: Settings, app: str, release: pathlib.Path, requests: t.Iterable[Json]) -> str:
     """Names the pages that work in production and not at the socket ``release``. Empty if there are none."""
-    connect = functools.partial(connection_to, release)
-    ends = {request["path"]: end_of(connect, request["host"], request["path"]) for request in requests}
-    doubtful = [path for path, end in ends.items() if not end.is_good]
-    return drill_verdict.lost_pages(ends, in_production(settings, app, doubtful)) if doubtful else ""
+    ask = asking.at(asking.socket_at(str(release)), None, pages.TIMEOUT)
+    visits = {request["path"]: single.visit(ask, request["host"], request["path"]) for request in requests}
+    # The drill itself may run into the application's rate limit.
+    failed = [path for path, visit in visits.items() if visit.end not in (PAGE, LIMITED)]
+    working = working_in_production(settings, app, failed) if failed else []
+    return "; ".join(f"GET {path}: {visits[path].text}, but it works in production" for path in working)

@@ -4,10 +4,7 @@
 from __future__ import annotations
 
 import dataclasses
-import http
-import typing as t
 
-from ...plugins.module_utils._host.page_ends import CLOSED, NOWHERE, SILENT, End
 from ..backup_base.settings import Json
 
 
@@ -24,24 +21,6 @@ class Attempt:
     # Whether the copy is without a service, or a secret, that production has.
     lacks_service: bool = False
     lacks_secret: bool = False
-
-
-def text_of(end: End) -> str:
-    """Says how a page has failed. It leaves out a redirect's target, which may have a token."""
-    if end.status == NOWHERE:
-        return "a redirect that leads nowhere"
-    last = "no answer" if end.status in (SILENT, CLOSED) else f"status {end.status}"
-    return f"a redirect that ends with {last}" if end.is_redirected else last
-
-
-def lost_pages(restored: t.Mapping[str, End], production: t.Mapping[str, End]) -> str:
-    """Names the pages that work only in production. The drill itself may run into the application's rate limit."""
-    found = []
-    for path, end in restored.items():
-        has_failed = not end.is_good and end.status != http.HTTPStatus.TOO_MANY_REQUESTS
-        if has_failed and path in production and production[path].is_good:
-            found.append(f"GET {path}: {text_of(end)}, but production answers {production[path].status}")
-    return "; ".join(found)
 
 
 def excuse_of(attempt: Attempt, has_worked: bool) -> str:

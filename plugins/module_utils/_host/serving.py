@@ -8,21 +8,25 @@ Private to this collection.
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import http.client
 import json
 import os
+import socket
 import typing as t
 
 from .._base import web
 from .._base.parallel import together
 from .._release.model import LABEL_APP, LABEL_PROJECT, LABEL_SERVICE, PROXY
 from .applications import record_of
-from .page_ends import CLOSED, SECONDS, SILENT, ask, to_proxy
 
 PROXY_PORT, READY = "8443/tcp", "/.platform/ready"
 # In a container while its boot.sh waits.
 WAITING = "dev/shm/platform-waiting"
+SECONDS = 10
+# In place of a status.
+SILENT, CLOSED = 0, 1
 
 Json = t.Mapping[str, t.Any]
 
@@ -40,7 +44,17 @@ def label(container: Json, name: str) -> str:
 
 
 def status_of(address: str, port: int, page: Json) -> int:
-    return ask(to_proxy(address, port), page["host"], page["path"])[0]
+    """The body is not read, since it may have no end."""
+    headers = {"Host": page["host"], "X-Forwarded-Proto": "https", "User-Agent": "novacorrente-check", "Accept": "*/*"}
+    connection = http.client.HTTPSConnection(address, port, timeout=SECONDS, context=web.unverified())
+    with contextlib.closing(connection):
+        try:
+            connection.request("GET", page["path"], headers=headers)
+            return connection.getresponse().status
+        except socket.timeout:
+            return SILENT
+        except web.FAILURES:
+            return CLOSED
 
 
 def evaluate(app: str, replicas: t.Mapping[str, Json], answers: t.Sequence[tuple[Json, int]]) -> Fault | None:
@@ -87,5 +101,5 @@ def faults(root: str, containers: t.Iterable[Json]) -> dict[str, Fault]:
             waiting[project] = Fault(app, "waiting", f"{app} waits for a service after the boot. Its log names it.")
         elif label(container, LABEL_SERVICE) == PROXY and (container["NetworkSettings"]["Ports"] or {}).get(PROXY_PORT):
             asked[project] = functools.partial(fault_behind, root, container)
-    found = together({project: call for project, call in asked.items() if project not in waiting})
+    found = together({project: ask for project, ask in asked.items() if project not in waiting})
     return {**{project: fault for project, fault in found.items() if fault}, **waiting}

@@ -72,7 +72,7 @@ class Session:
 
     def do_pages(self) -> Json:
         app = self.request["app"]
-        return pages.ends_of(self.host.member(app), self.request["paths"]) if app in self.host.apps else {}
+        return pages.check(self.host.member(app), self.request["paths"]) if app in self.host.apps else {}
 
     def do_prepare(self) -> Json:
         volume = self.volume()

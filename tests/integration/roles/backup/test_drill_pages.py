@@ -2,7 +2,6 @@
 """A drill compares the pages of a copy with those of production. Both are servers on this machine."""
 
 import contextlib
-import http.client
 import http.server
 import json
 import socketserver
@@ -11,16 +10,16 @@ import types
 from unittest import mock
 
 import pytest
+from authority import Authority
 from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import page_ends
 from ansible_collections.novacorrente.platform.programs.backup_base.settings import Failure
 from ansible_collections.novacorrente.platform.programs.copies import drill_pages, recipe
 from ansible_collections.novacorrente.platform.programs.volumes.agent import containers, session
 
 
 @contextlib.contextmanager
-def site(kind, address, pages):
+def site(kind, address, pages, context=None):
     """Serves ``pages``, which has a status or a redirect's target for each path."""
 
     class Handler(http.server.BaseHTTPRequestHandler):
@@ -33,13 +32,20 @@ def site(kind, address, pages):
 
     with kind(address, Handler) as server:
         server.asked = []
+        if context:
+            server.socket = context.wrap_socket(server.socket, server_side=True)
         threading.Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         yield server
         server.shutdown()
 
 
+@pytest.fixture(scope="module")
+def context(tmp_path_factory):
+    return Authority(tmp_path_factory.mktemp("authority")).leaf("a1").server_context()
+
+
 @pytest.fixture
-def compared(tmp_path, monkeypatch):
+def compared(tmp_path, monkeypatch, context):
     """Returns what compares the pages of a copy and of production, which the host's agent requests."""
     page = {"host": "shop.test", "path": "/"}
     write_files(tmp_path, {"shop/live/app.json": {"pages": [{**page, "tested": True}]}})
@@ -52,10 +58,9 @@ def compared(tmp_path, monkeypatch):
         settings = types.SimpleNamespace(tiers={"volumes": {"apps": {"shop": ["a1"]}}}, ca_file="")
         monkeypatch.chdir(tmp_path)
         copy = site(socketserver.UnixStreamServer, "new", restored)
-        with copy, site(socketserver.TCPServer, ("127.0.0.1", 0), production) as server:
+        with copy, site(socketserver.TCPServer, ("127.0.0.1", 0), production, context) as server:
             ports = json.dumps({"8443/tcp": [{"HostIp": "127.0.0.1", "HostPort": str(server.server_address[1])}]})
             monkeypatch.setattr(containers, "docker", lambda verb, *_words: "proxy" if verb == "ps" else ports)
-            monkeypatch.setattr(page_ends, "to_proxy", lambda *place: lambda: http.client.HTTPConnection(*place))
             monkeypatch.setattr(recipe.Agent, "of", lambda *_arguments: types.SimpleNamespace(ask=ask))
             return drill_pages.problem_of(settings, "shop", tmp_path / "new", [{**page, "path": path}]), server.asked
 
@@ -68,22 +73,22 @@ HOME, LOGIN = {"/": 200}, {"/": "https://shop.test/login?next=/", "/login?next=/
 @pytest.mark.parametrize(
     ("restored", "production", "problem"),
     [
-        ({}, HOME, "GET /: status 404, but production answers 200"),
-        ({"/": 403}, LOGIN, "GET /: status 403, but production answers 200"),
-        ({"/": "/gone?token=secret"}, HOME, "a redirect that ends with status 404"),
-        ({**LOGIN, "/login?next=/": 500}, LOGIN, "a redirect that ends with status 500"),
-        ({"/": "a", "/a": "/"}, HOME, "a redirect that leads nowhere"),
-        ({"/": ""}, HOME, "a redirect that leads nowhere"),
-        ({"/": "https://[broken"}, HOME, "a redirect that leads nowhere"),
-        ({}, {"/": "https://login.invalid/"}, "status 404, but production answers 302"),
+        ({}, HOME, "GET /: status 404, but it works in production"),
+        ({"/": 403}, LOGIN, "GET /: status 403, but it works in production"),
+        ({"/": "/gone?token=secret"}, HOME, "a redirect to https://shop.test/gone: status 404"),
+        ({**LOGIN, "/login?next=/": 500}, LOGIN, "a redirect to https://shop.test/login: status 500"),
+        ({"/": "a", "/a": "/"}, HOME, "in a loop"),
+        ({"/": "http://localhost:8000/"}, HOME, "visitors cannot reach that host"),
+        ({"/": "https://[broken"}, HOME, "without a valid location"),
+        ({}, {"/": "https://login.example.org/"}, "status 404, but it works in production"),
         ({}, {}, ""),
         ({"/": 401}, {"/": 401}, ""),
         ({"/": "/other-application"}, {"/": "/other-application"}, ""),
         ({}, {"/": 503}, ""),
         ({"/": 429}, HOME, ""),
         (LOGIN, HOME, ""),
-        ({"/": "/a b\xc3\xa9", "/a%20b%C3%A9": 200}, HOME, ""),
-        ({"/": "https://login.invalid/"}, HOME, ""),
+        ({"/": "/a b", "/a%20b": 200}, HOME, ""),
+        ({"/": "https://login.example.org/"}, HOME, ""),
     ],
 )
 def test_a_page_that_works_only_in_production_is_a_problem(compared, restored, production, problem):
