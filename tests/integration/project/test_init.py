@@ -131,7 +131,7 @@ def test_a_further_environment_gets_a_password_of_its_own(machine: Machine) -> N
     first.unlink()
     machine.succeed(REPOSITORY / "tools/corrente", "-e", "staging", "secrets", "list")
     code, shown = machine.run(REPOSITORY / "tools/corrente", "-e", "prod", "secrets", "list")
-    assert code != 0 and f"Put it into {first}" in shown, shown
+    assert code != 0 and f"It is expected in {first}" in shown, shown
 
 
 @pytest.mark.rare

@@ -6,11 +6,12 @@ import pytest
 pytestmark = pytest.mark.servers
 
 HIDDEN = [{"path": "/app/internal", "hidden": True}, {"path": "/app/v1.0/ready", "exact": True, "hidden": True}]
+OPEN = {"host": "open.test"}
 APPS = {
     "shop": {"port": 80, "metrics": "/metrics", "routes": ["/", "/app/", *HIDDEN, "/app/internal/public"]},
     "stripped": {"port": 80, "metrics": "/Stats/", "routes": [{"path": "/s", "strip": True}]},
     "encoded": {"port": 80, "metrics": "/e/m%C3%A9", "routes": ["/e/"]},
-    "open": {"port": 80, "metrics": "/metrics", "routes": [{"host": "open.test", "path": p} for p in ("/", "/metrics")]},
+    "open": {"port": 80, "metrics": "/metrics", "routes": [OPEN, {**OPEN, "path": "/metrics"}]},
     "other": {"port": 80, "routes": ["/other", {"path": "/app/v1.0/ready", "exact": True}]},
 }
 REFUSED = {
@@ -19,9 +20,11 @@ REFUSED = {
     "case": "/METRICS /Metrics/ /APP/internal /app/Internal/x /app/v1.0/READY /s/stats /e/M%c3%a9",
     "doubled slashes": "//metrics ///METRICS// /app//INTERNAL /s//stats",
     "encoding": "/%6detrics /%4DETRICS /metrics%2f /%2fmetrics /app%2FInternal /%256detrics /metrics%0a /metrics%20",
-    "parameters": "/metrics;a /metrics/;a=1 /;a/metrics /app;a/internal/x /app;a%2fb/%69nternal /metrics%3ba /s/stats;a",
+    "parameters": "/metrics;a /metrics/;a=1 /;a/metrics /app;a/internal/x /s/stats;a",
+    "encoded parameters": "/app;a%2fb/%69nternal /metrics%3ba",
     "backslash": r"/metrics\ /app\internal /app%5Cinternal%5cx",
-    "dots": "/./METRICS /.;/metrics /a/..;/metrics /a/%2e%2e;b/metrics /app/internal/../x /app/internal/a%2f..%2f..%2fx",
+    "dots": "/./METRICS /.;/metrics /a/..;/metrics /a/%2e%2e;b/metrics",
+    "leaving it": "/app/internal/../x /app/internal/a%2f..%2f..%2fx",
 }
 SERVED = """
     / /metricsx /metrics/chart /a/metrics /app/internals /app/internal/public/x /app/v1x0/READY /app/v1.0/ready/x
