@@ -49,7 +49,8 @@ CONDITION = re.compile(r"(?<![\w-])(if|case) ")
 
 def is_switch(name: str, value: str) -> bool:
     """Tells whether a variable looks like a setting for development."""
-    return any(re.fullmatch(values, value.strip("\"'").lower()) and re.fullmatch(names, name.upper()) for names, values in SWITCHES.items())
+    name, value = name.upper(), value.strip("\"'").lower()
+    return any(re.fullmatch(values, value) and re.fullmatch(names, name) for names, values in SWITCHES.items())
 
 
 def debugger_in(text: str) -> str:

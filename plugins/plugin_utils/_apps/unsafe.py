@@ -15,9 +15,8 @@ PLACEHOLDER, DEBUG = CODES = ("APP_PUBLIC_PLACEHOLDER", "APP_PUBLIC_DEBUG")
 
 def is_public(app: App) -> bool:
     """Tells whether anybody can reach the application without a login at the edge."""
-    return bool(app["tcp_ports"]) or any(
-        not route["login"] and (not route["allow"] or any(network.endswith("/0") for network in route["allow"])) for route in routes.served(app["routes"])
-    )
+    allowed = [route["allow"] or ["/0"] for route in routes.served(app["routes"]) if not route["login"]]
+    return bool(app["tcp_ports"]) or any(network.endswith("/0") for networks in allowed for network in networks)
 
 
 def name_of(key: str) -> str:
