@@ -9,7 +9,6 @@ DOCUMENTATION = r"""
 ---
 module: _app_pages
 short_description: Compare the pages of an application's new release with those of the old one
-version_added: 0.7.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:

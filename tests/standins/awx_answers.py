@@ -18,6 +18,8 @@ ANSWERS: Values = {
     **dict.fromkeys(("test_release_app", "preview_app"), "web"),
     **dict.fromkeys(("test_release_image", "test_release_from", "preview_image"), "127.0.0.1:1/web:1.10"),
     "alert_test_only": "team",
+    "recovery_point_skip": "true",
+    "remove_apps": "blog",
     "db_import_file": "/var/tmp/web.dump",
     "db_import_from": "2026",
     "gate_phase": "preflight",

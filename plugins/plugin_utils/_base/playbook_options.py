@@ -48,7 +48,7 @@ WITH_DEFAULT = (
     "rollback_reminder", "run_tables", "run_timeout", "scan_only_with_gate", "secrets_singly", "validate_online",
     "preview_action", "preview_hours", "restore_json", "restore_online", "test_release_skip",
     "deploy_overwrite", "move_timeout", "update_retry", "restore_check", "remove_data", "restore_together",
-    "recovery_point_skip", "remove_apps",
+    "recovery_point_skip", "remove_apps", "preview_images",
 )  # fmt: skip
 ALL = frozenset({*TEXTS, *WITH_DEFAULT, *CHOICES, *NEVER_EMPTY})
 

@@ -41,6 +41,8 @@ READ_ELSEWHERE = {
     "rollout_policy": ("plugins/plugin_utils/_rollout/steps/calls.py", ROLLS),
     "rollout_forced_because": ("plugins/plugin_utils/_rollout/steps/calls.py", ROLLS),
     "deploy_overwrite": ("plugins/plugin_utils/_rollout/inventory/inputs.py", DEPLOYS),
+    "recovery_point_skip": ("plugins/plugin_utils/_rollout/steps/recovery_point.py", DEPLOYS),
+    "remove_apps": ("plugins/plugin_utils/_rollout/sequences/set_up.py", DEPLOYS),
     "rollback_failed_only": ("plugins/plugin_utils/_rollout/engine.py", "rollout_sequence: rollback$"),
     "rollback_to": ("plugins/plugin_utils/_rollout/engine.py", "rollout_sequence: rollback$"),
     "rollback_point": ("plugins/plugin_utils/_driver/sequences.py", "rollout_sequence: rollback with data"),
