@@ -35,7 +35,8 @@ def test_the_verdict(name, tmp_path):
         if request.method == "GET" and case.old(request).status < 400 and "." not in request.path:
             page = {"pattern": generalized(request.path), "host": shop.DOMAIN, "path": request.path}
             pages.append({**page, "visits": often * 10})
-    catalog, _problems = catalog_with({"shop": entry}, images=())
+    # The example's preset would have the route /api/.
+    catalog, _problems = catalog_with({"shop": entry}, without=["api"], images=())
     visited = Visited(visits.to_ask(app, catalog, shop.DOMAIN, pages))
     found = verdict.Measured("shop", "shop:1", "shop:2")
     with listening(tmp_path / "old", case.old) as old, listening(tmp_path / "new", case.new) as new:
