@@ -80,8 +80,8 @@ class Playbook(Engine):
         inputs = types.SimpleNamespace(raw=None, templar=None, groups=self.groups, deployed=deployed)
         site = types.SimpleNamespace(context=lambda: inputs, checks=self.run.dry)
         site.value = lambda name, host="": self.settings.get(name)
-        # These phases ask for the stores later.
-        guard = EmptyStores(self, lambda: (data, self.groups["backup"][0]))
+        # These phases ask for the stores later. Without ``data``, no store has backups.
+        guard = EmptyStores(self, lambda: (data or types.SimpleNamespace(backups={}), self.groups["backup"][0]))
         with mock.patch.multiple(sequences, Stores=lambda *_given: data, EmptyStores=lambda *_given: guard):
             return sequences.phases_of(sequence, site, self)
 

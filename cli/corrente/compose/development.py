@@ -9,14 +9,11 @@ import pathlib
 import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
-    development,
-    placeholder_keys,
-    spec,
-    unsafe,
-)
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import development, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.git import git
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.mounted_files import named
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets import placeholder_keys
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import unsafe
 from corrente import variables
 from corrente.compose import builds, recipes
 from corrente.compose.model import Service, Stack, Target, Urgent

@@ -12,7 +12,7 @@ import datetime
 import typing as t
 
 from ...module_utils._base.parallel import together
-from .._apps import host_names, image, ownership, records, references, services, sharing, spec, unsafe
+from .._apps import host_names, image, ownership, records, references, services, sharing, spec
 from .._apps.cautions import cautions
 from .._apps.inventory import REGISTRY_VARIABLES, access_of, resolve
 from .._apps.load import Inventory, clusters_of
@@ -23,7 +23,7 @@ from .._base.values import plain
 from .._catalog.catalog import Catalog
 from .._copies import previews
 from .._kubernetes.releases import api_of
-from . import kubernetes
+from . import kubernetes, unsafe
 from .findings import Findings
 from .images_fetch import RegistryAccess, registry_presence
 from .wording import show

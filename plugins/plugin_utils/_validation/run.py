@@ -18,7 +18,6 @@ from ansible.errors import AnsibleActionFail
 
 from ...module_utils._base.inert import hide_secrets
 from ...module_utils._base.tunnel import divert
-from .._apps import unsafe
 from .._apps.build import image_name
 from .._apps.image import pinned
 from .._apps.load import Inventory, survey
@@ -33,6 +32,7 @@ from .._catalog.catalog import edge_hosts, managed_hosts, rolled, unplaced
 from .._catalog.ports import with_agents
 from .._catalog.sources import extra_sources, own_sources
 from .._host import fingerprints
+from . import unsafe
 from .addresses import check_addresses, check_ssh_addresses
 from .api import USER_ROLES
 from .app_files import check_app_files

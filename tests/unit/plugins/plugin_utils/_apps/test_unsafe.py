@@ -12,8 +12,9 @@ from ansible.template import Templar
 from owner_system import Validation, prod
 from plays import REPOSITORY
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec, unsafe
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.placeholder_keys import is_placeholder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.placeholder_keys import is_placeholder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import unsafe
 
 PRIVATE = {"image": "example.org/shop:1", "hosts": "api", "port": 8000}
 PUBLIC = {**PRIVATE, "routes": [{"host": "shop.example.org"}]}

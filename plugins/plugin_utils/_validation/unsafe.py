@@ -5,10 +5,10 @@ from __future__ import annotations
 
 import typing as t
 
-from . import routes
-from .development import debugging
-from .placeholder_keys import placeholders
-from .spec import App, AppProblem
+from .._apps import routes
+from .._apps.development import debugging
+from .._apps.spec import App, AppProblem
+from .._secrets.placeholder_keys import placeholders
 
 PLACEHOLDER, DEBUG = CODES = ("APP_PUBLIC_PLACEHOLDER", "APP_PUBLIC_DEBUG")
 
