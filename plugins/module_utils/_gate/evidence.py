@@ -30,5 +30,5 @@ def is_enough(comparison: Comparison, old_first: Pages, old: Pages, wanted_visit
     if not is_visited and sum(old_visits.values()) < max(wanted_visits, QUIET_SITE):
         return True
     usual = {name: count for name, count in old_visits.items() if count >= RARE_PAGE}
-    covered = sum(usual.get(page.name, 0) for page in comparison.visited)
+    covered = sum(usual.get(page.name, 0) for page in comparison.shown)
     return comparison.visits >= wanted_visits and covered >= COVERAGE * sum(usual.values())

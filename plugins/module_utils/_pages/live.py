@@ -110,6 +110,16 @@ class Comparison:
         return [page for page in self.pages if not page.name.startswith(PROBE)]
 
     @property
+    def shown(self) -> list[Page]:
+        """Returns the visited pages, without those that had good answers and have only been refused so far."""
+
+        def is_open(page: Page) -> bool:
+            is_kept = is_page(page.name) and not self.intent.covers(path_of(page.name))
+            return is_kept and bool(page.usual.good and page.new.refusals) and not page.new.good
+
+        return [page for page in self.visited if not is_open(page)]
+
+    @property
     def visits(self) -> int:
         return sum(page.new.answers for page in self.visited)
 

@@ -126,6 +126,15 @@ def test_without_visitors(running, name, tmp_path):
     assert ("No page was compared" in said) == (case.old is shop.ONLY_API)
 
 
+@pytest.mark.parametrize("seed", range(20))
+def test_a_page_that_refuses_some_visitors_anyway_is_awaited(running, seed, tmp_path):
+    """Its first refusals by the new release are no suspicion yet, and must not let the canary end early."""
+    case = CASES["all tokens are refused"]
+    with both(running, case, case.visitors) as (old, new, edge):
+        edge.chance.seed(seed)
+        assert release(old, new, edge, tmp_path / "pages.json")[0] == LIVE
+
+
 # Somebody who tries passwords looks the same as a broken login, unless the old release answers them too.
 ALONE = [name for name, case in CASES.items() if case.found_by in (LIVE, GOOD) and name != "nobody can log in"]
 
