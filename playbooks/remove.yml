@@ -78,6 +78,15 @@
       when: remove_data | default(false) | bool
       register: remove_deleted
 
+    - name: Forget that this project has deployed stores
+      ansible.builtin.file:
+        path: "{{ inventory_dir }}/.platform/stores-{{ inventory_dir | basename }}.txt"
+        state: absent
+      delegate_to: localhost
+      vars: {ansible_become: false, ansible_python_interpreter: "{{ ansible_playbook_python }}"}
+      when: remove_data | default(false) | bool
+      run_once: true
+
     - name: Name what was not deleted
       ansible.builtin.debug:
         msg: "WARNING: {{ inventory_hostname }} still has {{ remove_deleted.left | join(', ') }}."

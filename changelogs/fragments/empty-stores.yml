@@ -1,6 +1,7 @@
 ---
 breaking_changes:
   - >-
-    site - a deployment starts no store without data if a repository has its backups, as on a server that was installed
-    again. It names ``corrente recover``, and the ``--leave-data`` that starts the store empty. A first deployment also
-    stops if a repository in ``backup_extra_repositories`` cannot be listed.
+    site, rolling_update - no store or volume starts without its data if the checkout, a host or a repository knows of
+    them, as on a server that was installed again. The refusal names the recovery, and the ``--leave-data`` that starts
+    it empty and keeps its last backup. A first deployment also stops if a repository in ``backup_extra_repositories``
+    cannot be listed.

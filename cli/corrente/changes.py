@@ -40,15 +40,18 @@ class Deployment:
                 try:
                     self.attempt(full, before_playbook)
                     return
-                except Failure:
-                    if not (names := run_result.read(path).get("unconfirmed")):
+                except Failure as error:
+                    noted = run_result.read(path)
+                    if not (names := noted.get("unconfirmed")):
+                        if noted.get("is_advised"):
+                            error.message = error.message.removesuffix(self.advice).rstrip()
                         raise
                     # Nothing was rolled out, so an edit is undone like one that validation refuses.
                     self.is_valid = False
                     if not os.isatty(0):
                         raise
                 confirm_removal(names)
-                run_result.note(unconfirmed=[], failed_tasks=[])
+                run_result.note(is_advised=False, unconfirmed=[], failed_tasks=[])
                 self.options["remove_apps"] = ",".join(names)
 
     def attempt(self, full: bool, before_playbook: t.Callable[[], None]) -> None:

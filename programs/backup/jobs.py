@@ -31,7 +31,7 @@ from ..neo4j import enterprise as neo4j_enterprise
 from ..postgresql import backup as postgresql
 from ..redis import backup as redis
 from ..volumes import backup as volumes
-from . import epochs, handover
+from . import epochs, former_data, handover
 from .repository import Repository
 
 CLOCK = 60.0  # seconds by which this host's clock may differ from a system's
@@ -214,7 +214,8 @@ def store(
     Another backup host that is off is no failure.
     """
     problems, number = [], take_number(settings, tier, manifest["to"])
-    silent, more = peers.silent(settings), [f"{name}={value}" for name, value in (tags or {}).items()]
+    tags = {**former_data.tags_for(settings, tier), **(tags or {})}
+    silent, more = peers.silent(settings), [f"{name}={value}" for name, value in tags.items()]
     for path in settings.repositories:
         if path in silent:
             continue

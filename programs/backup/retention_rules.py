@@ -12,6 +12,7 @@ import itertools
 import typing as t
 
 from ..backup_base.order import MOMENT, TOLERANCE, Snapshot, misdated
+from . import former_data
 
 HOUR, DAY = 3600, 86400
 KEEP = {
@@ -70,6 +71,8 @@ def kept(snapshots: t.Sequence[Snapshot], rules: Rules) -> set[Snapshot]:
     present = present_of([one.time for one in snapshots])
     ages = {one: (present if one.time <= present else snapshots[0].time) - one.time for one in snapshots}
     found = {one for one in snapshots if ages[one] <= rules["all_hours"] * HOUR}
+    longest = max(rules[name] for name in PERIODS) * DAY
+    found |= {one for one in former_data.last_ones(snapshots) if ages[one] < longest}
     for name, period in PERIODS.items():
         last = ""
         for one in snapshots:

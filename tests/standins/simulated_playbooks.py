@@ -45,6 +45,9 @@ class Stores:
     def plan(self, tiers, only):
         return stores.restore_plan(self.catalog, self.backups, tiers, only, self.off)
 
+    def volumes(self, _name):
+        return []
+
     def logins(self, tiers):
         return dict.fromkeys(tiers, PASSWORD)
 

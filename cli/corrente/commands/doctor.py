@@ -28,7 +28,8 @@ COLOURS = {OK: "green", WARNING: "yellow", FAULT: "red"}
 # By a part of ssh's message, since its exit status is the same for all.
 SSH_FIXES = {
     "Permission denied": "Load your key with `ssh-add`, and name your login with -u or CORRENTE_USER.",
-    "Host key verification": "If the host was installed again, remove its line from the inventory's .known_hosts.",
+    "Host key verification": "If the host was installed again, remove its line from the inventory's .known_hosts. "
+    "If it was your only one, `corrente recover` brings its data back.",
     "Could not resolve": "Correct ansible_host in hosts.yml.",
     "Too many authentication": "Name your key in ANSIBLE_PRIVATE_KEY_FILE.",
     "": "Check that the host runs, its address in hosts.yml, and that your provider's firewall admits SSH.",

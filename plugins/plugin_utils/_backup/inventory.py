@@ -6,14 +6,16 @@ Private to this collection.
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from .._apps.inventory import reported_by
+from .._apps.inventory import Applications, reported_by
 from .._apps.load import catalog_of
+from .._apps.volumes import of_image
 from .._base import hosts_off
 from .._catalog.catalog import Catalog
 from . import holds, stores
@@ -58,6 +60,18 @@ class Stores:
 
     def logins(self, tiers: t.Iterable[str]) -> dict[str, dict[str, t.Any]]:
         return stores.logins(self.catalog, tiers, self.of_host)
+
+    def volumes(self, name: str) -> list[str]:
+        """Returns the volumes that an application owns and that are backed up, as APPLICATION/VOLUME."""
+        applications = Applications(self.variables, self.templar)
+        declared: t.Iterable[str] = ()
+        # Staging reports an image that cannot be had.
+        with contextlib.suppress(AnsibleError):
+            declared = applications.image_of(name).volumes
+        app = applications.outline(name)
+        found = {**of_image(app, declared), **app["volumes"]}
+        own = [key for key, volume in found.items() if volume["backup"] and volume["from"] in ("", name)]
+        return [f"{app['data_name']}/{key}" for key in own]
 
     def users(self, tiers: t.Collection[str], only: str) -> list[str]:
         records: dict[str, t.Any] = {}

@@ -98,8 +98,8 @@ class Driver:
             self.ended.set()
         self.show_warnings()
         record = self.site.run.record
-        if record.unconfirmed:
-            run_result.note(unconfirmed=record.unconfirmed)
+        if record.is_advised:
+            run_result.note(is_advised=True, unconfirmed=record.unconfirmed)
         # A later play of the same run stops a probe that has watched a change.
         if not record.place.handed and (record.ending or not record.prober):
             self.probe.close()
@@ -181,6 +181,7 @@ class Driver:
                 self.show_warnings()
                 return awaiting([] if self.site.checks else records.publish(self.site, self.engine.report, self.notify))
             case "converged":
+                self.display.answered(records.record_stores(self.site))
                 return awaiting(records.record_converged(self.site))
             case "recipes":
                 return recipes.renewal(self.site)

@@ -12,9 +12,11 @@ import typing as t
 
 from ...module_utils._base.reports import remove_old_runs
 from ...module_utils._host.converged import SURROUNDINGS
+from .._backup.stores import by_driver
 from .._base import hosts_off
 from .._rollout.model import Values
 from .._rollout.run import aftermath
+from .._state import deployed_stores
 from .._state.local import report_files
 from .session import Answer
 from .site import Site
@@ -32,6 +34,17 @@ def record_converged(site: Site) -> Pending:
         keep = [] if inspects_all else [part for part in inputs if part not in staged]
         arguments[host] = {"inputs": inputs, "keep": keep, "root": site.value("platform_root", host=host)}
     return list(site.ask_hosts(arguments, lambda host, session: session.module("converged", arguments[host])).values())
+
+
+def record_stores(site: Site) -> Answer:
+    """Notes on the controller which stores the platform has now."""
+    if site.checks or site.context().left_out:
+        return {}
+    try:
+        deployed_stores.write(site.value("inventory_dir"), by_driver(site.run.catalog))
+    except OSError as error:
+        return {"warnings": [f"The list of the deployed stores was not written. {error}"]}
+    return {}
 
 
 def changes_record(site: Site) -> bool:

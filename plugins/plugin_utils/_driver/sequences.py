@@ -25,16 +25,16 @@ OUTLIVING = ("restore", "rollback with data")
 
 def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
     """Some are parts of a run, for a playbook that has plays of its own in between."""
+    guards = EmptyStores(engine, functools.cache(lambda: stores_and_backup_host(site))).phases()
     match name:
         case "deployment":
-            empty_stores = EmptyStores(engine, functools.cache(lambda: stores_and_backup_host(site)))
-            return deployment.deployment(engine, guards=empty_stores.phases())
+            return deployment.deployment(engine, guards=guards)
         case "validation":
             return Validation(engine, deploys=engine.flag("__validate_deploys")).phases()
         case "one tier":
-            return deployment.one_tier(engine)
+            return deployment.one_tier(engine, guards)
         case "rolling update":
-            return [*Validation(engine).phases(), *deployment.one_tier(engine)]
+            return [*Validation(engine).phases(), *deployment.one_tier(engine, guards)]
         case "rollback":
             return deployment.rollback(engine)
         case "plan" | "quick plan":

@@ -38,6 +38,12 @@
   changed_when: true
   when: ansible_check_mode and __lab_result is changed
 
+- name: Forget the stores of hosts that are gone
+  ansible.builtin.file:
+    path: "{{ lab_inventory }}/.platform/stores-{{ lab_inventory | basename }}.txt"
+    state: absent
+  when: __lab_result.created | length > 0 and not lab_add_only
+
 - name: Write the addresses and host keys
   ansible.builtin.copy:
     content: "{{ item.content }}"

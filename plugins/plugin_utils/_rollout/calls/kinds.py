@@ -75,7 +75,7 @@ class Publish(TypedCall, module="report"):
 
 
 class RecordConverged(TypedCall, module="converged"):
-    """Stores the fingerprints on the hosts."""
+    """Stores the fingerprints on the hosts, and the list of the stores on the controller."""
 
 
 class RenewRecipes(TypedCall, module="recipes"):

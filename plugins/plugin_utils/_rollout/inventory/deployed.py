@@ -19,6 +19,7 @@ from ..._backup import sharing
 from ..._base.playbook_options import names_in
 from ..._catalog.catalog import managed_hosts, on_host, unplaced
 from ..._catalog.sources import own_sources
+from ..._state import deployed_stores
 from ..model import Plan, Values
 from ..planning.objections import HELD
 from ..run.survey import Survey
@@ -72,6 +73,7 @@ class Deployed:
         return Survey(
             members,
             is_first=not is_limited and all(members.get(host) == [] for host in inputs.managed),
+            deployed_stores=deployed_stores.read(str(inputs.variables["inventory_dir"])),
             readdressed=[host for host in inputs.managed if inputs.inspected(host).get("former_address")],
             others=[host for host in own if host not in managed and host not in inputs.left_out],
             clusters=[] if is_limited else self.cluster_names(),

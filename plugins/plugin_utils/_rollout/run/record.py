@@ -79,6 +79,8 @@ class Record:
     unpointed: list[str] = dataclasses.field(default_factory=list)
     # The applications that the run would have removed, and that nobody has confirmed.
     unconfirmed: list[str] = dataclasses.field(default_factory=list)
+    # Whether its refusal names the command that goes on, so that the general advice would mislead.
+    is_advised: bool = False
     # By application, the databases that have refused the login of its migration.
     locked_out: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     # What a restore or a rollback with data has achieved, which heads any failure that follows.

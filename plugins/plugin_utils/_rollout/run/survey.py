@@ -13,6 +13,8 @@ class Survey:
     members: t.Mapping[str, t.Sequence[str]] = dataclasses.field(default_factory=dict)
     # Whether no host has a member, and no --limit hides one.
     is_first: bool = False
+    # The stores that this controller has deployed before.
+    deployed_stores: t.Sequence[str] = ()
     # The hosts whose members were started for another address, and those of the inventory that are in no tier.
     readdressed: t.Sequence[str] = ()
     others: t.Sequence[str] = ()

@@ -49,10 +49,10 @@ def deployment(engine: Engine, recovered: t.Sequence[str] = (), guards: t.Sequen
     ]
 
 
-def one_tier(engine: Engine) -> list[Phase]:
+def one_tier(engine: Engine, guards: t.Sequence[Phase] = ()) -> list[Phase]:
     """Rolls out the tier `rollout_only` on hosts that are set up."""
     set_up = SetUp(engine)
-    rollout: list[Phase] = [set_up.confirm_removals, engine.stage, *engine.planning(), *engine.rolling()]
+    rollout: list[Phase] = [set_up.confirm_removals, *guards, engine.stage, *engine.planning(), *engine.rolling()]
     return [set_up.check_images, *opening(engine, deploys=True), *rollout, *Ending(engine).phases()]
 
 

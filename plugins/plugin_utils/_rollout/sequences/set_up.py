@@ -79,7 +79,7 @@ class SetUp:
         if self.run.dry:
             self.engine.warnings.append(f"{cause} A deployment has to confirm the removal: {how}")
             return
-        self.run.record.unconfirmed = listed.split(",")
+        self.run.record.unconfirmed, self.run.record.is_advised = listed.split(","), True
         advice = f"If that is a mistake, restore the entries. To confirm the removal, which keeps the data, {how}"
         self.engine.problem(f"{cause} No application was changed or removed.\n{advice}")
         yield from self.engine.end_if_failed()

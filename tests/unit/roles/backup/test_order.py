@@ -120,6 +120,33 @@ def test_pruning_goes_on_after_the_host_was_off(days_off):
     assert len(found) < 350
 
 
+@pytest.mark.parametrize(("keep", "days"), [({}, 1095), ({"daily_days": 10, "weekly_days": 20}, 20)])
+def test_the_last_backup_before_an_empty_start_stays_for_the_longest_period(keep, days):
+    def tagged(one):
+        return dataclasses.replace(one, tags=(("emptied", str(int(NOW) + 90)),)) if one.end > NOW + 90 else one
+
+    rules = retention_rules.rules_of(keep)
+    found = list(map(tagged, made(-DAY, -60, 60, 120, 180, *range(DAY, (days + 2) * DAY, DAY))))
+    good = found[2]
+    for limits in ({}, *retention_rules.THINNER):
+        young = found[:-3]
+        removed = retention_rules.outdated(young, retention_rules.thinned(rules, limits), young[-1].time)
+        assert good not in removed and found[1] in removed
+    assert good in retention_rules.outdated(found, rules, found[-1].time)
+
+
+def test_new_snapshots_tell_of_an_empty_start(tmp_path, monkeypatch):
+    settings, jobs, given = settings_in(tmp_path, repositories=("s3:elsewhere",)), part("backup.jobs"), []
+    monkeypatch.setattr(jobs.Repository, "snapshots", lambda _repository: [])
+    summary = {"total_bytes_processed": 0, "data_added_packed": 0}
+    monkeypatch.setattr(jobs.Repository, "add", lambda *arguments: given.append(arguments[5:]) or summary)
+    (tmp_path / "sets").mkdir(exist_ok=True)
+    (tmp_path / "sets/redis.emptied").write_text("1800000000\n")
+    for tier in ("redis", "mongodb"):
+        jobs.store(settings, tier, {"from": NOW, "to": NOW}, {"kept": 0})
+    assert given == [("emptied=1800000000",), ()]
+
+
 @pytest.mark.parametrize("limits", retention_rules.THINNER)
 @pytest.mark.parametrize("keep", [{}, {"daily_days": 0, "weekly_days": 0}])
 def test_a_crowded_disk_keeps_a_snapshot_of_every_day(limits, keep):
