@@ -118,11 +118,9 @@ def buckets_of(config: Json, ca_file: str) -> list[str]:
 def discover(config: Json, ca_file: str, previous: Json) -> Json:
     """For the manifest: the settings of each `discovered` bucket, and those that were `deleted` since `previous`."""
     before = previous.get("discovered", {})
-    if not (config.get("discovers") or before):
-        return {"discovered": {}}
     server = connect(config, ca_file)
     present = discovered.names_at(server)
-    found = {name: discovered.settings_of(server, name) for name in discovered.chosen(config, present, before)}
+    found = {name: discovered.settings_of(server, name) for name in discovered.chosen(config, present)}
     return {"discovered": found, "deleted": sorted(before.keys() - present)}
 
 
@@ -272,7 +270,7 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
 def restorable_buckets(config: Json, ca_file: str, manifest: Json, only: str) -> tuple[list[str], list[str]]:
     """All of them, and those that the inventory does not name. Raises Failure if `only` is none of them."""
     backed_up = manifest["buckets"]
-    unnamed = discovered.chosen(config, backed_up, manifest.get("discovered", {}))
+    unnamed = discovered.chosen(config, backed_up)
     there = [bucket for bucket in dict.fromkeys([*buckets_of(config, ca_file), *unnamed]) if bucket in backed_up]
     if only and only not in there:
         raise Failure("NOT_THERE", f"The backup has no bucket {only!r}; it has {', '.join(there)}.")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Buckets that applications create themselves. The inventory does not know them, so a backup has their settings too."""
+"""Buckets that applications or people have created. The inventory lacks them, so a backup has their settings too."""
 
 from __future__ import annotations
 
@@ -21,10 +21,10 @@ def names_at(server: s3.Client) -> list[str]:
     return [bucket.findtext("{*}Name", "") for bucket in listing.iterfind(".//{*}Bucket")]
 
 
-def chosen(config: Json, present: t.Iterable[str], before: t.Container[str]) -> list[str]:
-    """A bucket that was backed up `before` stays in the backups when no application has `access: all` any more."""
+def chosen(config: Json, present: t.Iterable[str]) -> list[str]:
+    """Returns the buckets that the inventory does not name."""
     known = {*config["buckets"], *config.get("declared", ()), config["ledger"], "manifest.json"}
-    return sorted(name for name in present if name not in known and (config.get("discovers") or name in before))
+    return sorted(name for name in present if name not in known)
 
 
 def settings_of(server: s3.Client, bucket: str) -> dict[str, str]:

@@ -55,7 +55,7 @@ argument_specs:
         description:
           - Buckets of MinIO that are backed up. By default those in C(minio_buckets) but C(probe) and C(ledger).
           - The buckets that applications name in C(uses) are always backed up.
-          - If one has the access C(all), so is every bucket that C(minio_buckets) does not have.
+          - So is every bucket that C(minio_buckets) does not have, such as one that you have created by hand.
       backup_max_pause:
         type: float
         default: 2

@@ -50,8 +50,6 @@ __backup_drivers:
     unversioned: "{{ __backup_minio_buckets | selectattr('versioning', 'defined') | rejectattr('versioning') | map(attribute='name') | union(['ledger'])
       | sort }}"
     ledger: ledger
-    discovers: "{{ 'all' in query('novacorrente.platform.app_accounts', 's3') | map(attribute='access')
-      or 'all' in __backup_former | selectattr('tier', 'eq', 'minio') | map(attribute='options.access', default='') }}"
     declared: "{{ __backup_minio_buckets | map(attribute='name') | union(['probe']) | sort }}"
   redis:
     image: "{{ platform_images.redis }}"

@@ -31,7 +31,7 @@ PUBLIC = {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resour
 @pytest.fixture
 def host(tmp_path):
     with backed_up(MinIO(tmp_path)) as found:
-        found.server.config.update(discovers=True, declared=["scratch", "probe"])
+        found.server.config.update(declared=["scratch", "probe"])
         yield found
 
 
@@ -112,7 +112,6 @@ def test_a_bucket_is_backed_up_until_it_is_deleted_and_comes_back_alone(host):
     server = host.server
     server.client.make_bucket("gold")
     host.back_up()
-    server.config["discovers"] = False
     server.client.make_bucket("by-hand")
     server.write("a", "kept", "gold")
     moment = host.back_up()
@@ -120,7 +119,7 @@ def test_a_bucket_is_backed_up_until_it_is_deleted_and_comes_back_alone(host):
     server.client.remove_bucket("gold")
     server.write("later", "stays")
     host.back_up()
-    assert not (host.set / "gold").exists() and not (host.set / "by-hand").exists()
+    assert not (host.set / "gold").exists() and (host.set / "by-hand").exists()
     host.restore(f"--to={moment}", "--only=gold")
     assert (server.read("gold"), server.read()) == ({"a": "kept"}, {"later": "stays"})
 
