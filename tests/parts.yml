@@ -324,6 +324,11 @@ shipped:
   minutes: 18
   rare: true
   paths: [inventories/prod, inventories/README.md, tools/install.sh, images, "examples/pipeline/source/*/Dockerfile"]
+upgrade-prod:
+  run: pytest tests/e2e/upgrade/test_last_prod.py
+  lane: alone
+  minutes: 18
+  rare: true
 upgrade-owner:
   run: pytest tests/e2e/upgrade/test_owners_system.py
   lane: alone

@@ -8,6 +8,7 @@ import subprocess
 
 from harness import support
 
+LAST = "8ef605b1"
 # The hosts run today's image.
 IMAGES = ("minio", "keepalived", "redis", "haproxy", "neo4j", "mongodb", "api", "pipeline", "frontend")
 

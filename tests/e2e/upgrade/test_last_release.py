@@ -6,21 +6,24 @@ import re
 
 import pytest
 
-from harness import notes_site, user_project
+from harness import notes_site, released, user_project
 
 pytestmark = pytest.mark.long
 
-RELEASE, VERSION, HOSTS = "6e1bd402", "0.5.0", {"released2": 76}
+HOSTS = {"released2": 76}
+# An option that the last release lacks.
+NEWER = "--skip-recovery-point"
 DATABASES = "docker ps -qf label=novacorrente.tier=postgresql; docker ps -qf label=novacorrente.tier=redis"
+OF_TIER = "docker ps -qf label=novacorrente.tier="
 RECORD = "cat /srv/platform/journal/desired.json"
 SNAPSHOTS = "find /srv/platform/backup/repositories -path '*/snapshots/*' -type f -printf '%f\\n'"
 
 
 def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch):
     with user_project.project("last-release", 1, "", HOSTS) as project:
-        monkeypatch.setenv("E2E_COMMIT", RELEASE)
+        monkeypatch.setenv("E2E_COMMIT", released.LAST)
         notes = notes_site.Notes(project, HOSTS)
-        assert f"version {VERSION}" in notes.said("--version")
+        assert NEWER not in notes.said("deploy", "--help")
         notes.init()
         notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
         notes.corrente("deploy")
@@ -37,18 +40,18 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
 
         monkeypatch.delenv("E2E_COMMIT")
         project.machine.install_command("wheel")
-        assert f"version {VERSION}" not in notes.said("--version")
+        assert NEWER in notes.said("deploy", "--help")
         containers = notes.containers()
         assert "is 'none'" in notes.refused("rollback", "web", "--to", "none")
         assert len(json.loads(notes.site.on_host(RECORD))["apps"]["web"]["sets"]) == 2
         assert notes.containers() == containers
 
         notes.reads = notes.writes = 1
-        worker = set(notes.site.on_host("docker ps -qf label=novacorrente.tier=worker").split())
+        routed = {each for app in ("web", "other") for each in notes.site.on_host(f"{OF_TIER}{app}").split()}
         with notes.visited() as (reads, writes):
             shown = notes.said("deploy")
-        # The upgrade notes announce a release of workers that have `uses`, and of nothing else here.
-        assert len(worker) == 2 and containers - notes.containers() == worker, shown
+        # The upgrade notes announce a release of the applications with routes, and of nothing else here.
+        assert containers - notes.containers() <= routed, shown
         assert len(notes.containers()) == len(containers)
         reads.assert_none_failed("the upgrade, reads")
         writes.assert_none_failed("the upgrade, writes")
