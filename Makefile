@@ -24,14 +24,10 @@ $(error HOSTS is '$(HOSTS)'. Accepted is 3 or 9)
 endif
 unit_tests = pytest -q -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
 areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
-# Earlier names of areas, by the area that has their tests now.
-now_one_host = apps cli compose copies data edge hosts install interrupted killed postgresql releases rollout second_year security updates
-now_three_hosts = backup demo failures monitoring operations
-now_nine_hosts = tiers topology
 parts = $(env); PYTEST_ADDOPTS=--durations=12 tools/test_all.py
 
-.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes host-image
-.PHONY: lint unit unit-roles unit-plugins integration unit-long apps servers molecule molecule-quick e2e machines
+.PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes
+.PHONY: lint unit integration apps servers molecule molecule-quick e2e
 .PHONY: test beside-journey prod-offline stand-ins test-vm test-all test-rare test-changed
 .PHONY: bench bench-idle bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
@@ -85,9 +81,6 @@ demo-kubernetes: setup ## Move the API and the workers of inventories/prod to a 
 	@$(call heading,Kubernetes)
 	@$(env); $(harness) python -m harness.kubernetes_tour $(DO)
 
-host-image: setup
-	@$(env); tools/images.py host
-
 # They import each other by short names, as in their container, so mypy checks them in a run of their own.
 POSTGRESQL_SCRIPTS := roles/postgresql/templates/release/config
 
@@ -103,19 +96,9 @@ unit: setup-test ## Run the unit tests, which start no playbook and no server
 	@$(call heading,Unit tests)
 	@$(env); $(unit_tests) -n 2 tests/unit
 
-unit-roles: setup-test
-	@$(call heading,Unit tests of the roles)
-	@$(env); $(unit_tests) tests/unit/roles
-
-unit-plugins: setup-test
-	@$(call heading,Unit tests of the plugins)
-	@$(env); $(unit_tests) --ignore=tests/unit/roles tests/unit
-
 integration: setup-test ## Run the tests that start a playbook, or a small server on loopback
 	@$(call heading,Integration tests)
 	@$(env); $(unit_tests) -n 2 --dist=loadfile -m "not servers and not rare" tests/integration
-
-unit-long: integration
 
 servers: programs ## Run gates and settings against real servers and stand-ins on this machine; ONLY=PATH for some
 	@$(call heading,Servers)
@@ -143,18 +126,11 @@ $(filter-out test-journey,$(areas:%=test-%)): programs
 $(areas:%=test-%): test-%: setup-test
 	@$(call heading,End to end: $*)
 	@$(env); pytest -v -raP --durations=12 $(if $(K),-k '$(K)') tests/e2e/$*
-$(now_one_host:%=test-%): test-one_host ;
-$(now_three_hosts:%=test-%): test-three_hosts ;
-$(now_nine_hosts:%=test-%): test-nine_hosts ;
-test-deprecated: test-upgrade ;
 
 test-vm: setup-test ## Run a platform on a virtual machine with 1 processor and 2 GiB (as root; an hour without KVM)
 	@$(call heading,End to end: a virtual machine)
 	@tools/setup.sh vm
 	@$(env); pytest -v -x -rP --durations=12 tests/e2e/vm
-
-machines:
-	@$(MAKE) --no-print-directory TOGETHER= lab images apps
 
 # The journey waits for gates and canaries much of its time, so the rest runs beside it.
 test: setup-test ## What CI runs: the journey, lint, the unit tests, the validation of inventories/prod, the stand-ins, and Molecule

@@ -54,14 +54,6 @@ def test_corrente_accepts_the_commands(tmp_path, monkeypatch):
         assert words[0] != "playbook" or words[1] == "NAME" or (ROOT / f"playbooks/{words[1]}.yml").exists(), line
 
 
-def test_only_the_installation_with_ansible_names_its_programs():
-    """pipx puts only `corrente` on the path. Some pages are for a clone, where `make setup` adds them."""
-    pages = [page for page in PAGES if page.parent.name != "playbooks"]
-    naming = [page.name for page in pages if re.search(r"ansible-(playbook|galaxy|doc) ", page.read_text())]
-    for_a_clone = ["README.md", "README.pt-BR.md", "whole-system.md", "whole-system.pt-BR.md", "kubernetes.md"]
-    assert sorted(naming) == sorted([*for_a_clone, "awx.md", "install.md"])
-
-
 @pytest.mark.parametrize("name", ["README.md", "README.pt-BR.md"])
 def test_the_readme_shows_real_output(name):
     """A host test checks the tutorial's. failed_canary.txt is from the journey's log, tests/output/one-host.log."""

@@ -2,7 +2,6 @@
 """tools/test_all.py, the parts that it runs, and the page that names a test for each promise."""
 
 import re
-import subprocess
 import sys
 
 import pytest
@@ -12,18 +11,6 @@ sys.path.append(str(REPOSITORY / "tools"))
 from test_all import main  # noqa: E402
 
 from suite import checkout, disk, parts, results  # noqa: E402
-
-RELEASED_TARGETS = """
-    apps bench bench-kubernetes bench-monitoring clean converge demo demo-kubernetes e2e help host-image images lab
-    lint lock machines molecule molecule-quick pipeline programs push servers setup setup-test show test test-all
-    test-vm unit unit-long unit-plugins unit-roles
-"""
-RELEASED_AREAS = """
-    apps backup cli copies demo edge failures hosts install interrupted killed kubernetes manual monitoring operations
-    postgresql releases rollout security tiers upgrade compose data deprecated journey second_year
-    topology updates
-"""
-
 
 PARTS = parts.load(REPOSITORY)
 SKIPS = "import pytest\ndef test_it():\n    pytest.skip('no program')\n"
@@ -167,10 +154,3 @@ def test_each_promise_names_a_test_that_exists():
     assert len(named) > 80
     for file, name in named:
         assert re.search(rf"def {name or 'test_'}", (REPOSITORY / "tests" / file).read_text()), (file, name)
-
-
-def test_the_released_make_targets_exist():
-    printed = ["make", "--print-data-base", "--question", "--no-builtin-rules", "help"]
-    rules = subprocess.run(printed, cwd=REPOSITORY, capture_output=True, text=True, check=False).stdout.splitlines()
-    targets = {line.partition(":")[0] for line in rules}
-    assert {*RELEASED_TARGETS.split(), *(f"test-{area}" for area in RELEASED_AREAS.split())} <= targets

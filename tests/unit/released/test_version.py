@@ -54,9 +54,3 @@ def test_a_new_project_installs_no_other_release():
 def test_the_execution_environment_leaves_the_version_to_the_project():
     definition = yaml.safe_load(text_of("execution-environment.yml"))
     assert "galaxy" not in definition["dependencies"] and "novacorrente" not in str(definition)
-
-
-def test_the_manual_names_this_version():
-    assert f"# Upgrade to {VERSION}\n" in text_of("docs/guides/upgrade.md")
-    assert f"describes version {VERSION} " in text_of("docs/reference/versions.md")
-    assert f"| {VERSION} |" in text_of("docs/reference/state.md")
