@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the parts of tests/parts.yml, and write their results as a table to tests/output/test-all.md.
 
-Without names it runs each part that has not passed on the same sources, so an interrupted run goes on where it was.
+Without names it runs each part that has not passed on the same product, tests and pages, so a run may take
+several sittings.
 """
 
 from __future__ import annotations
@@ -24,6 +25,7 @@ def parser() -> argparse.ArgumentParser:
     made.add_argument("--rare", action="store_true", help="Take the rare parts in place of the others.")
     made.add_argument("--changed", metavar="COMMIT", help="Take only the parts that the changes since COMMIT touch.")
     made.add_argument("--list", action="store_true", help="Print the names of the parts, and run none.")
+    made.add_argument("--record", action="store_true", help="Write the measured minutes into parts.yml, and run none.")
     made.add_argument("--minutes", type=float, default=0, help="Stop a part after this time, and not after its own.")
     return made
 
@@ -33,6 +35,16 @@ def chosen(root: pathlib.Path, known: list[parts.Part], options: argparse.Namesp
         return [part for part in known if part.name in options.names]
     found = [part for part in known if part.rare == options.rare]
     return parts.touched(found, checkout.changed_since(root, options.changed)) if options.changed else found
+
+
+def record(root: pathlib.Path, measured: dict[str, float]) -> int:
+    """Writes the minutes of the parts that have passed into parts.yml, and prints those of both targets."""
+    results.replace(root / parts.FILE, parts.with_minutes((root / parts.FILE).read_text(), measured))
+    for target, rare in (("test-all", False), ("test-rare", True)):
+        own = [part for part in parts.load(root) if part.rare == rare]
+        known = sum(part.name in measured for part in own)
+        print(f"make {target} takes {parts.minutes_of(own):.0f} minutes. {known} of {len(own)} parts are measured.")
+    return 0
 
 
 def main(root: pathlib.Path, arguments: list[str]) -> int:
@@ -47,8 +59,10 @@ def main(root: pathlib.Path, arguments: list[str]) -> int:
     if options.list:
         print(*(part.name for part in wanted), sep="\n")
         return 0
-    last, sources = results.load(root), checkout.sources_of(root)
-    due = [part for part in wanted if options.names or results.is_due(last.get(part.name), sources)]
+    last, hashes = results.load(root), checkout.hashes_of(root)
+    if options.record:
+        return record(root, {name: each.seconds / 60 for name, each in last.items() if each.result == results.PASSED})
+    due = [part for part in wanted if options.names or results.is_due(last.get(part.name), part.sources(hashes))]
     needed = max((part.disk_gib for part in due), default=0)
     if lacking := disk.shortages(root, needed):
         print(f"These parts need {needed:.0f} GiB of free disk, and {', '.join(lacking)}. Try `make clean`.")

@@ -5,6 +5,7 @@ import re
 import sys
 
 import pytest
+import yaml
 from plays import REPOSITORY, write_files
 
 sys.path.append(str(REPOSITORY / "tools"))
@@ -19,7 +20,7 @@ SKIPS = "import pytest\ndef test_it():\n    pytest.skip('no program')\n"
 @pytest.fixture
 def root(tmp_path, monkeypatch):
     monkeypatch.setattr(disk, "docker", lambda *_words: [])
-    write_files(tmp_path, {".gitignore": "*\n!source\n!other\n", "source": "1", "tests/skips.yml": "{}"})
+    write_files(tmp_path, {".gitignore": "*\n!source\n!other\n!site.yml\n", "source": "1", "tests/skips.yml": "{}"})
     author = ("-c", "user.name=Test", "-c", "user.email=test@example.org")
     for words in (["init"], ["add", "source"], [*author, "commit", "--message=First"]):
         checkout.git(tmp_path, *words)
@@ -32,7 +33,7 @@ def run(root, *arguments, **more):
     for name, keys in {"a": "true", "b": "test -e fixed", "c": "true", **more}.items():
         keys = {"lane": "beside", "minutes": 1, "disk_gib": 0, **({"run": keys} if isinstance(keys, str) else keys)}
         described[name] = {**keys, "run": f"echo {name} >> ran; {keys.get('run', 'true')}"}
-    write_files(root, {"ran": "", "tests/parts.yml": described})
+    write_files(root, {"ran": "", "tests/parts.yml": yaml.safe_dump(described)})
     return main(root, list(arguments)) == 0, (root / "ran").read_text().split()
 
 
@@ -68,11 +69,25 @@ def test_a_second_run_repeats_only_what_has_not_passed_and_counts_the_retries(ro
     assert run(root) == (True, [])
 
 
-def test_changed_sources_run_again(root):
-    run(root, b="true")
-    (root / "source").write_text("2")
-    assert run(root, b="true") == (True, ["a", "b", "c"])
-    assert "-dirty" in (root / results.TABLE).read_text()
+@pytest.mark.parametrize(("file", "again"), [("site.yml", ["a", "b", "c"]), ("source", ["b"]), ("other", [])])
+def test_a_change_of_the_product_runs_all_again_and_another_one_only_its_parts(root, file, again):
+    run(root, b={"paths": ["source"]})
+    (root / file).write_text("2")
+    assert run(root, b={"paths": ["source"]}) == (True, again)
+    assert ("-dirty" in (root / results.TABLE).read_text()) == (file == "source")
+
+
+def test_the_minutes_of_the_parts_that_have_passed_are_recorded(root):
+    keys = {"a": {"minutes": 7}, "b": {"run": "false", "minutes": 8}}
+    run(root, **keys)
+    assert run(root, "--record", **keys) == (True, [])
+    assert [part.minutes for part in parts.load(root)] == [1, 8, 1]
+
+
+def test_recorded_minutes_change_nothing_else():
+    text = (REPOSITORY / parts.FILE).read_text()
+    written = parts.with_minutes(text, {part.name: 777.4 for part in PARTS})
+    assert written == re.sub(r"(?m)^  minutes: .*", "  minutes: 777", text)
 
 
 def test_a_named_part_runs_alone_even_if_it_has_passed(root):
@@ -115,6 +130,7 @@ def test_a_change_selects_the_parts_that_it_touches(root):
     (root / "other").write_text("not tracked")
     assert run(root, "--changed=HEAD", **keys) == (True, ["b"])
     (root / "source").unlink()
+    (root / "other").write_text("changed again")
     assert run(root, "--changed=HEAD", **keys) == (True, ["a", "b"])
 
 

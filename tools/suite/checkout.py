@@ -12,13 +12,10 @@ def git(root: pathlib.Path, *words: str) -> str:
     return subprocess.run(["git", *words], cwd=root, capture_output=True, text=True, check=True).stdout
 
 
-def sources_of(root: pathlib.Path) -> str:
-    """A hash of the checkout's files as they are. The manual counts, since tests follow it."""
-    digest = hashlib.sha256()
-    for name in sorted(git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")):
-        if (root / name).is_file() and not name.startswith("changelogs/"):
-            digest.update(name.encode() + hashlib.sha256((root / name).read_bytes()).digest())
-    return digest.hexdigest()
+def hashes_of(root: pathlib.Path) -> dict[str, str]:
+    """Returns by its name a hash of each file of the checkout as it is, also of those that are not committed."""
+    names = git(root, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
+    return {name: hashlib.sha256((root / name).read_bytes()).hexdigest() for name in names if (root / name).is_file()}
 
 
 def commit_of(root: pathlib.Path) -> str:

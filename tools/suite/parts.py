@@ -5,7 +5,9 @@ from __future__ import annotations
 
 import dataclasses
 import fnmatch
+import hashlib
 import pathlib
+import re
 import typing as t
 
 import yaml
@@ -14,6 +16,20 @@ import yaml
 SIDE_BY_SIDE = ("one-host", "beside")
 ALONE = "alone"
 LANES = (*SIDE_BY_SIDE, ALONE)
+FILE = "tests/parts.yml"
+# What users get, and the images that stand in for theirs. A change here has every part run again.
+PRODUCT: tuple[str, ...] = (
+    "cli",
+    "examples",
+    "images",
+    "inventories",
+    "meta",
+    "playbooks",
+    "plugins",
+    "programs",
+    "roles",
+)
+PRODUCT += ("ansible.cfg", "galaxy.yml", "pyproject.toml", "requirements.txt", "site.yml", "tests/images")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,14 +57,31 @@ class Part:
         own = [word for word in self.run.split() if word.startswith("tests/")]
         return any(is_below(file, pattern) for pattern in (*self.paths, *own))
 
+    def sources(self, hashes: t.Mapping[str, str]) -> str:
+        """Returns a hash of what its result is about: its command, the product, and its own tests and pages."""
+        own = [(file, hashes[file]) for file in sorted(hashes) if is_product(file) or self.tests(file)]
+        return hashlib.sha256(repr([self.run, own]).encode()).hexdigest()
+
+
+def is_product(file: str) -> bool:
+    return not file.endswith(".md") and any(is_below(file, folder) for folder in PRODUCT)
+
 
 def is_below(file: str, pattern: str) -> bool:
     return fnmatch.fnmatchcase(file, pattern) or fnmatch.fnmatchcase(file, f"{pattern}/*")
 
 
 def load(root: pathlib.Path) -> list[Part]:
-    described = yaml.safe_load((root / "tests/parts.yml").read_text())
+    described = yaml.safe_load((root / FILE).read_text())
     return [Part(name, **keys) for name, keys in described.items()]
+
+
+def with_minutes(text: str, measured: t.Mapping[str, float]) -> str:
+    """Returns the text of parts.yml with other minutes for some parts. Its comments and layout stay."""
+    for name, minutes in measured.items():
+        key = rf"(?m)^({re.escape(name)}:\n(?:  .*\n)*?  minutes: ).*"
+        text = re.sub(key, rf"\g<1>{max(1, round(minutes))}", text)
+    return text
 
 
 def touched(parts: t.Iterable[Part], files: t.Collection[str]) -> list[Part]:

@@ -16,7 +16,7 @@ import typing as t
 import yaml
 
 from suite import checkout, disk, results
-from suite.parts import ALONE, SIDE_BY_SIDE, Part, unlisted
+from suite.parts import ALONE, FILE, SIDE_BY_SIDE, Part, unlisted
 
 LOGS = "tests/output/parts"
 PLUGIN = pathlib.Path(__file__).parents[1] / "pytest_plugin"
@@ -62,7 +62,8 @@ class Run:
     def start(self, part: Part) -> Started:
         self.say(f"{part.name}: {part.run}")
         # This is what remains after kill -9 or a power cut.
-        retries, sources = results.retries_after(self.results.get(part.name)), checkout.sources_of(self.root)
+        retries = results.retries_after(self.results.get(part.name))
+        sources = part.sources(checkout.hashes_of(self.root))
         self.record(part.name, results.Result(checkout.commit_of(self.root), sources, results.INTERRUPTED, 0, retries))
         self.file(part, "skips").write_text("")
         path = os.pathsep.join(filter(None, [os.environ.get("PYTHONPATH"), str(PLUGIN)]))
@@ -93,7 +94,7 @@ class Run:
             print(*self.file(part, "log").read_text(errors="replace").splitlines()[-SHOWN_LINES:], sep="\n")
         for test, reason in skipped.items():
             print(f"{'Not in tests/skips.yml' if test in refused else 'Skipped'}: {test}: {reason}")
-        self.say(f"{part.name}: {result}, {results.clock(seconds)}")
+        self.say(f"{part.name}: {result} in {seconds / 60:.1f} minutes, of {part.minutes} that {FILE} states")
 
     def outcome(self, started: Started) -> str:
         """Empty while the part runs."""
