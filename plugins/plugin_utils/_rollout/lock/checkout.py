@@ -156,6 +156,14 @@ class Repository:
         instead = self.git("log", "--format=%ae %at%n%T", f"{deployed.commit}..HEAD").splitlines() if lacking else []
         return tree in instead or set(lacking) <= set(instead)
 
+    def is_older(self, own: Checkout, deployed: Checkout) -> bool:
+        """Tells whether a job's commit comes before that of the last job. AWX records no date of its commit."""
+        if not (own.commit and deployed.commit) or deployed.author == "AWX":
+            return False
+        if common := self.git("merge-base", "--end-of-options", own.commit, deployed.commit).strip():
+            return common == own.commit != deployed.commit
+        return own.committed < deployed.committed
+
     def lacking_files(self, deployed: Checkout) -> list[str]:
         """Returns the files that never had the deployed content here, unless that person has committed them since."""
         found, here = [], self.hashes(deployed.files)
@@ -181,11 +189,11 @@ class Repository:
         if is_other and deployed.update not in ("", own.update) and not self.has_image(deployed.update):
             cause = f"An update deployed {deployed.update} at {iso(deployed.time)}, and this checkout lacks it."
             return f"{cause}\nRun `git pull`, or `corrente update`, which writes it into the inventory."
-        # The workflows decide among themselves which run is the newest.
-        if deployed.origin == own.origin == JOB:
-            return ""
         did, is_theirs = f"{deployed.person} deployed", deployed.origin != own.origin
         when = f"at {iso(deployed.time)}"
+        if deployed.origin == own.origin == JOB:
+            cause = f"{did} the commit {deployed.commit[:12]} {when}, which is newer than this job's {own.commit[:12]}."
+            return f"{cause}\nRun the job of the newest commit." if self.is_older(own, deployed) else ""
         if deployed.commit and own.commit:
             if not self.has_commit(deployed, own):
                 about = f'"{deployed.subject}" by {deployed.author}, {iso(deployed.committed)}'

@@ -144,15 +144,31 @@ def test_an_own_commit_of_the_file_does_not_stand_for_theirs(ana):
     assert not ana.deploy()
 
 
-def test_jobs_are_compared_only_with_people(ana, monkeypatch):
-    older = ana.clone("older", "--depth=1")
+@pytest.mark.parametrize("options", [(), ("--depth=1",)])
+def test_an_old_job_replaces_neither_a_person_nor_a_newer_job(ana, monkeypatch, options):
+    older = ana.clone("older", *options)
     ana.commit("app.py", "2")
     ana.deploy()
     ana.commit("app.py", "3")
     monkeypatch.setenv("CI", "true")
     assert older.deploy()
-    assert not ana.clone("newer", "--depth=1").deploy()
-    assert not older.deploy()
+    newer = ana.clone("newer", *options)
+    assert not newer.deploy() and not newer.deploy()
+    assert "which is newer than this job's" in older.deploy()
+    older.git("fetch")
+    assert "which is newer than this job's" in older.deploy()
+    assert not older.deploy(overwrites=True)
+    assert not newer.deploy()
+
+
+def test_a_job_follows_another_with_a_commit_of_the_same_second_or_a_job_of_awx(ana, monkeypatch):
+    monkeypatch.setenv("CI", "true")
+    job = ana.clone("job", "--depth=1")
+    assert not job.deploy()
+    job.host.update(commit="0" * 40)
+    assert not job.deploy()
+    job.host.update(commit="0" * 40, author="AWX", committed=next(SECONDS))
+    assert not job.deploy()
 
 
 def test_without_git_only_the_copy_that_has_deployed_an_application_removes_it(ana):
