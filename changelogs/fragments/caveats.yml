@@ -3,3 +3,6 @@ breaking_changes:
   - >-
     site - a CI job is refused if another job has deployed a newer commit. It used to bring the old release back. To
     return to old code, roll back, or commit a revert.
+  - >-
+    site - a shallow clone, as in CI, is refused until it has the uncommitted changes that somebody has deployed. A later
+    commit used to pass, and could bring back the secrets from before a rotation. Commit and push those changes.

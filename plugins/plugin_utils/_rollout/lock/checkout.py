@@ -39,6 +39,8 @@ class Checkout:
     author: str = ""
     subject: str = ""
     files: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The hashes that these files have in the commit.
+    originals: dict[str, str] = dataclasses.field(default_factory=dict)
     # By image, the hash of the files that the committed lock file names, if a newer build has replaced it.
     outdated: dict[str, str] = dataclasses.field(default_factory=dict)
     # The image that update.yml has deployed, and then written into that checkout.
@@ -141,7 +143,8 @@ class Repository:
         found = dataclasses.replace(found, commit=commit, committed=int(committed), author=author, subject=subject[:80])
         files = {} if origin == JOB else self.hashes(filter(str.isprintable, self.uncommitted()))
         email = self.git("var", "GIT_AUTHOR_IDENT").partition("<")[2].partition(">")[0] if files else ""
-        return dataclasses.replace(found, files=files, email=email, outdated=self.outdated())
+        originals = {path: self.git("rev-parse", "--verify", f"HEAD:{path}").strip() for path in files}
+        return dataclasses.replace(found, files=files, originals=originals, email=email, outdated=self.outdated())
 
     def has_commit(self, deployed: Checkout, own: Checkout) -> bool:
         """Tells whether this checkout has the deployed commit, also if that was amended, rebased or squashed."""
@@ -170,7 +173,9 @@ class Repository:
         since = [f"--since=@{int(deployed.time)}", "-1", "HEAD", "--ignore-missing", f"^{deployed.commit}"]
         by_them = [] if self.is_shallow else ["--fixed-strings", f"--author=<{deployed.email}>"]
         for path, content in deployed.files.items():
-            if here[path] == content or self.git("log", *since, *by_them, "--", path):
+            # The first commit of a shallow clone seems to have changed every file.
+            is_untouched = self.is_shallow and here[path] == deployed.originals.get(path)
+            if here[path] == content or (not is_untouched and self.git("log", *since, *by_them, "--", path)):
                 continue
             if not (content and self.git("log", *since, f"--find-object={content}")):
                 found.append(path)

@@ -124,6 +124,18 @@ def test_uncommitted_changes(ana, name, text, counts):
     assert not bea.deploy()
 
 
+@pytest.mark.parametrize("name", [APPS, "inventories/prod/a new file é.yml"])
+def test_a_later_commit_in_a_shallow_clone_does_not_stand_for_uncommitted_changes(ana, monkeypatch, name):
+    bea = ana.clone("bea")
+    ana.write(name, "2")
+    assert not ana.deploy()
+    monkeypatch.setenv("CI", "true")
+    bea.commit("app.py", "3")
+    assert f"uncommitted changes of {name}" in bea.clone("early", "--depth=1").deploy()
+    ana.commit(name, "2\n# Edited again.")
+    assert not ana.clone("late", "--depth=1").deploy()
+
+
 def test_the_newest_commit_with_an_old_lock_file_has_to_be_built(ana):
     ana.commit("app.py", "2")
     bea = ana.clone("bea")
