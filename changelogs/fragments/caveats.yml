@@ -6,3 +6,6 @@ breaking_changes:
   - >-
     site - a shallow clone, as in CI, is refused until it has the uncommitted changes that somebody has deployed. A later
     commit used to pass, and could bring back the secrets from before a rotation. Commit and push those changes.
+  - >-
+    build - outside a Git repository too, ``.env`` files, dumps and keys stay out of the image, and the build names
+    them. If the image needs one, copy it by its name in the Dockerfile.

@@ -47,12 +47,15 @@ class Ignored:
     left_out: list[str] = dataclasses.field(default_factory=list)
 
 
+def listed_by_git(folder: str) -> set[str]:
+    """Returns the names that Git does not ignore. There are none outside a repository."""
+    return set(git(folder, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")) - {"", "./"}
+
+
 def files_in(folder: str) -> list[str]:
     """Those that Git does not ignore."""
     found = []
-    listed = git(folder, "ls-files", "-z", "--cached", "--others", "--exclude-standard").split("\0")
-    names = {name for name in listed if name not in ("", "./")} or set(os.listdir(folder)) - set(UNVERSIONED)
-    for name in sorted(names):
+    for name in sorted(listed_by_git(folder) or set(os.listdir(folder)) - set(UNVERSIONED)):
         path = os.path.normpath(os.path.join(folder, name))
         # Git lists a submodule as a directory.
         found += files_in(path) if os.path.isdir(path) and not os.path.islink(path) else [path]
@@ -100,8 +103,10 @@ def checked(build: Build, context: str, file: str, known: t.Iterable[str]) -> Ig
     refuse_gaps(context, is_wanted)
     named = {part for source in sources for part in source.split("/")}
     caches = [build_context.rule_of(f"**/{name}") for name in CACHES if name not in named]
-    versioned, found = {os.path.relpath(path, context) for path in known}, Ignored()
-    folders = {"", *(str(folder) for name in versioned for folder in pathlib.PurePosixPath(name).parents)}
+    # Without Git, nothing shows that a private file is meant to be shared.
+    versioned = {os.path.relpath(path, context) for path in known} if listed_by_git(context) else set()
+    parents = {str(folder) for name in versioned for folder in pathlib.PurePosixPath(name).parents}
+    folders, found = {"" if folder == "." else folder for folder in parents}, Ignored()
     try:
         for name in build_context.names_in(pathlib.Path(context), [*rules, *caches], wanted=is_wanted):
             path = os.path.join(context, name)
@@ -115,7 +120,7 @@ def checked(build: Build, context: str, file: str, known: t.Iterable[str]) -> Ig
 
 def notice_of(left_out: t.Sequence[str]) -> str:
     return (
-        f"The image will not have these files, which Git ignores and which look private: {listing(left_out)}. "
+        f"The image will not have these files, which are not in Git and look private: {listing(left_out)}. "
         "If it needs one, copy it by its name in the Dockerfile. Add the others to .dockerignore"
     )
 

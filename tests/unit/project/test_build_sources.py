@@ -14,7 +14,12 @@ from projects import Machine
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageError
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import builders, images, images_fetch
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import (
+    build_sources,
+    builders,
+    images,
+    images_fetch,
+)
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.dockerfile import sources_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.revision import revision_of
 
@@ -107,6 +112,19 @@ def test_a_build_leaves_out_private_files_that_git_ignores_and_names_them(machin
     assert sent == {**dict.fromkeys([*kept, "code", "schema.sql", "web/a"], False), "link": True}
     assert set(re.search(r"Build warning: .*private: (.*)\. If", lines[-1])[1].split(", ")) == set(private)
     assert not os.listdir(store) and (machine.project / "dump.sql").exists()
+
+
+@pytest.mark.parametrize("is_ignored", [False, True])
+def test_private_files_stay_out_where_git_knows_no_file(machine, is_ignored):
+    if is_ignored:
+        committed(machine, "", {".gitignore": "shop/"})
+    private = {".env": "a", "dump.sql": "a", "tls/server.pem": KEY}
+    kept = {"Dockerfile": "FROM a\nCOPY named.key /\nCOPY . .", "named.key": KEY, "migration.sql": "a", "code": "1"}
+    context = machine.project / "shop"
+    write_files(context, {**private, **kept})
+    known = build_sources.files_in(str(context))
+    found = build_sources.checked(Build("shop"), str(context), str(context / "Dockerfile"), known)
+    assert sorted(found.left_out) == sorted(private)
 
 
 def test_a_pointer_of_lfs_is_refused_where_it_would_get_into_the_image(machine):
