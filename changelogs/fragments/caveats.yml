@@ -9,3 +9,6 @@ breaking_changes:
   - >-
     build - outside a Git repository too, ``.env`` files, dumps and keys stay out of the image, and the build names
     them. If the image needs one, copy it by its name in the Dockerfile.
+  - >-
+    edge - an entry of ``edge_waf_exclusions`` with the rule 949110 is refused, since it turned off all blocking by the
+    Core Rule Set. Name the rules that ``corrente blocked`` prints, or give only a ``path``.

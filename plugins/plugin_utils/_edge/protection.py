@@ -14,6 +14,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import spelling
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.exclusions import VERDICT
 
 Values = t.Mapping[str, t.Any]
 
@@ -78,6 +79,9 @@ def exclusion_problems(where: str, entry: Values) -> t.Iterator[Problem]:
         given = entry.get(key) or []
         if not isinstance(given, list) or not all(is_valid(str(item)) for item in given):
             yield Problem(f"{where}.{key}", given, "", accepted)
+    if isinstance(rules := entry.get("rules"), list) and str(VERDICT) in map(str, rules):
+        accepted = "a list of the rules that `corrente blocked` names, or a path without rules"
+        yield Problem(f"{where}.rules", rules, f"has {VERDICT}, by which all other rules block", accepted)
     if not str(entry.get("reason") or "").strip():
         yield Problem(f"{where}.reason", entry.get("reason"), "", "a text that says why the exclusion is needed")
     path = spelling.path_bytes(str(entry.get("path") or "")).strip(b"/")

@@ -45,6 +45,7 @@ def exclusion(**keys):
         (exclusion(path="/shop\n"), ["edge_waf_exclusions[0].path"]),
         (exclusion(targets=['ARGS:a",ctl:ruleEngine=Off']), ["edge_waf_exclusions[0].targets"]),
         (exclusion(rules="942100"), ["edge_waf_exclusions[0].rules"]),
+        (exclusion(rules=[942100, 949110]), ["edge_waf_exclusions[0].rules"]),
         (exclusion(reason=" "), ["edge_waf_exclusions[0].reason"]),
         (exclusion(rules=[], path="/"), ["edge_waf_exclusions[0]"]),
         ({"edge_limits": [{"application": "shop", "burst": 5}]}, ["edge_limits[0]"]),
