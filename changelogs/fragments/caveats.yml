@@ -12,3 +12,6 @@ breaking_changes:
   - >-
     edge - an entry of ``edge_waf_exclusions`` with the rule 949110 is refused, since it turned off all blocking by the
     Core Rule Set. Name the rules that ``corrente blocked`` prints, or give only a ``path``.
+  - >-
+    certificates - the run is refused from a checkout that lacks what was deployed last, as a deployment is. It gave old
+    passwords and settings to the registry, Prometheus and the backup hosts. Pull first, or add ``-e deploy_overwrite=true``.

@@ -173,6 +173,7 @@ class Engine:
             return
         self.note_lock(lock)
         generators = [self.admit(lock.deployed)] if deploys else []
+        generators += [self.admit_renewal(lock.deployed)] if self.run.apart else []
         for host in self.everybody:
             # What validation saw is old if a rollout has died since.
             generators.append(self.repair(host, lock.taken_over or self.platform.left_open(host)))
@@ -241,6 +242,12 @@ class Engine:
             answer = yield from ask(calls.lock(self.run, "renewed", checkout=admitted.checkout))
         if admitted.refusal or answer.failed or answer.refused:
             self.problem(admitted.refusal or answer.message)
+
+    def admit_renewal(self, deployed: Json) -> Calls[None]:
+        """Refuses a stale checkout, whose old settings and passwords the services would get. Images do not count."""
+        settings = {key: value for key, value in deployed.items() if key not in ("outdated", "update")}
+        if refusal := (yield from ask(kinds.AdmitCheckout(deployed=settings))).refusal:
+            self.problem(refusal)
 
     def repair(self, host: str, is_open: bool | None) -> Calls[None]:
         """Undoes what a dead rollout has left. A host that does not answer is left to the plan."""

@@ -273,3 +273,14 @@ def test_the_next_run_finishes_a_first_start_with_a_fault_at_any_call(fault):
         simulation.Attempt(world, 0, fault, number).run("new")
         assert simulation.Attempt(world, 1).run("new").succeeded()
         assert {member.known_good[0]["release"] for member in world.members.values()} == {"new"}
+
+
+@pytest.mark.parametrize("refusal", ["", "This checkout lacks it."])
+def test_a_renewal_checks_its_checkout_and_does_not_record_it(refusal):
+    world = simulation.World(simulation.catalog_of("one host"), [])
+    world.on_checkout = lambda _host, _dry, deployed: {"refusal": refusal} if refusal else {"checkout": {"commit": "a"}}
+    platform, attempt = simulation.Platform(world.catalog, "new"), simulation.Attempt(world, 0)
+    platform.run.apart = True
+    attempt.drive(engine.Engine(platform, platform.tiers, platform.hosts, platform.hosts[0]).open())
+    assert [refusal in problem for problem in platform.run.problems()] == [True] * bool(refusal)
+    assert "checkout" in kinds_of(attempt.made) and not any(call.arguments.get("checkout") for call in attempt.made)
