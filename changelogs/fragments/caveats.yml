@@ -15,3 +15,6 @@ breaking_changes:
   - >-
     certificates - the run is refused from a checkout that lacks what was deployed last, as a deployment is. It gave old
     passwords and settings to the registry, Prometheus and the backup hosts. Pull first, or add ``-e deploy_overwrite=true``.
+  - >-
+    backup - a backup of PostgreSQL fails with ``TABLESPACE`` while the server has a tablespace of your own. Such backups
+    were reported as good, and could not be restored. Move its contents to ``pg_default``, and drop it.

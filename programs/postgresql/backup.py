@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import json
 import pathlib
 import re
 import secrets
@@ -19,7 +20,7 @@ import typing as t
 
 from ...plugins.module_utils._base.times import iso
 from ..backup_base import ledger, order
-from ..backup_base.settings import Failure, Json, demand_space, read, size
+from ..backup_base.settings import Failure, Json, demand_space, read, size, write
 from . import collector, wal
 from .client import DATABASES, TIMEOUT, Endpoint, Server, primary, run, space_of
 from .replace import after_backup, dry_run, staged
@@ -167,13 +168,24 @@ def is_due(base: Json, position: int, now: float, hours: float) -> bool:
     return bool(order.is_due(base["began"], now, hours) or position - base["position"] > max(LEAST_LOG, base["bytes"]))
 
 
+def break_by_tablespace(server: Server, home: pathlib.Path, previous: Json | None) -> str:
+    """Says why a new base is needed: a replay stops where a tablespace is made. Raises Failure while one exists."""
+    note, base = home.with_name(f"{home.name}-tablespace.json"), previous["bases"][-1]["name"] if previous else ""
+    if names := ", ".join(server.column("SELECT spcname FROM pg_tablespace WHERE spcname !~ '^pg_' ORDER BY 1")):
+        write(note, json.dumps({"base": base}))
+        advice = "Move their contents with SET TABLESPACE pg_default, and drop them."
+        raise Failure("TABLESPACE", f"Backups cannot hold the tablespaces {names}. {advice}")
+    return "the server had a tablespace" if base and read(note) == {"base": base} else ""
+
+
 def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
     spool = Spool(home)
     found: Json = {"gap": previous["gap"]} if previous and "gap" in previous else {}
     with collector.collecting(config, ca_file, spool), primary(config, ca_file) as server:
         replaced = server.column("SELECT oid FROM pg_database WHERE datname ~ '-replaced$'")
+        spoiled = break_by_tablespace(server, home, previous)
         moment, log, chain = catch_up(server, config, ca_file, spool)
-        broken = break_after(home, previous, chain, log) if previous else ""
+        broken = spoiled or (break_after(home, previous, chain, log) if previous else "")
         bases = previous["bases"][-1:] if previous and not broken else []
         if not bases or (previous and is_due(bases[0], previous["position"], now, config["base_hours"])):
             try:

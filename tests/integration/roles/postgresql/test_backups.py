@@ -159,6 +159,20 @@ def test_a_damaged_table_stops_only_a_restore_of_its_database_and_can_be_accepte
     assert notes(platform, "other") == [9]
 
 
+@pytest.mark.rare
+def test_backups_fail_while_there_is_a_tablespace_and_then_begin_again(platform, backups, url):
+    backups.back_up()
+    platform.sql("COPY (SELECT WHERE false) TO PROGRAM 'mkdir /data/fast'")
+    platform.sql("CREATE TABLESPACE fast LOCATION '/data/fast'")
+    try:
+        assert "TABLESPACE: Backups cannot hold the tablespaces fast." in backups.refusal("run")
+    finally:
+        platform.sql("DROP TABLESPACE fast")
+    assert "the server had a tablespace" in backups.back_up()["notes"][0]
+    assert "notes" not in backups.back_up()
+    backups.run("drill")
+
+
 def test_backups_of_the_last_release_are_restored_and_continued(platform, backups, url):
     platform.sql("DROP FUNCTION platform.space, platform.remove_replaced", "postgres")
     backups.commit = "4380a3c6"
