@@ -18,3 +18,6 @@ breaking_changes:
   - >-
     backup - a backup of PostgreSQL fails with ``TABLESPACE`` while the server has a tablespace of your own. Such backups
     were reported as good, and could not be restored. Move its contents to ``pg_default``, and drop it.
+  - >-
+    postgresql - deleting an entry of ``postgresql_accounts`` removes its user, whose login used to stay. The data stay.
+    A user whose entry you deleted before the upgrade still needs ``state: absent`` once.

@@ -72,6 +72,12 @@ options:
         type: str
         choices: [present, absent]
         default: present
+  tracked:
+    description:
+      - Names among O(users) that are marked on the server.
+      - If this option is given, a marked user that O(users) lacks is removed.
+    type: list
+    elements: str
   complete:
     description:
       - Whether all members run their new release. Then etcd forgets hosts that have left, and servers restart where a parameter still needs it.
@@ -138,6 +144,7 @@ def main() -> None:
             "cluster": OPTION,
             "config": {"type": "dict", "required": True},
             "users": {"type": "list", "elements": "dict", "default": [], "options": user},
+            "tracked": {"type": "list", "elements": "str"},
             "complete": {"type": "bool", "default": False},
             "required": {"type": "bool", "default": True},
             "sync_timeout": {"type": "int", "default": 3600},
@@ -160,7 +167,7 @@ def main() -> None:
     settings = Settings(cluster, primary.name, module.check_mode)
     try:
         settings.follow_addresses()
-        settings.set_users(params["users"])
+        settings.set_users(params["users"], params["tracked"])
         if settings.configure(params["config"]) and waits:
             # Each Patroni reads it in its next cycle.
             time.sleep(3 * params["config"].get("loop_wait", 10))

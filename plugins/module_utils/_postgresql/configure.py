@@ -26,7 +26,8 @@ ROLES = """
 SELECT rolname AS name, rolcanlogin AS login, rolsuper AS superuser, rolreplication AS replication, coalesce(rolpassword, '') AS verifier,
        ARRAY(SELECT pg_get_userbyid(roleid)::text FROM pg_auth_members WHERE member = r.oid) AS groups,
        coalesce((SELECT substr(setting, 6) FROM pg_db_role_setting, unnest(setconfig) AS setting
-                 WHERE setrole = r.oid AND setdatabase = 0 AND starts_with(setting, 'role=')), '') AS acts_as
+                 WHERE setrole = r.oid AND setdatabase = 0 AND starts_with(setting, 'role=')), '') AS acts_as,
+       coalesce(shobj_description(r.oid, 'pg_authid'), '') AS comment
 FROM pg_authid r
 """
 DATABASES = """
@@ -63,7 +64,7 @@ class Settings:
             self.change(f"configuration: {', '.join(differing)}", self.cluster.call, self.primary, "patroni", "PUT", "/config", wanted)
         return bool(differing)
 
-    def set_users(self, users: t.Sequence[Json]) -> None:
+    def set_users(self, users: t.Sequence[Json], tracked: t.Sequence[str] | None = None) -> None:
         with self.session() as session:
             roles = {row.pop("name"): settings.Role(**row) for row in session.rows(ROLES)}
             databases = {row.pop("name"): settings.Database(**row) for row in session.rows(DATABASES)}
@@ -72,14 +73,15 @@ class Settings:
             unknown = sorted({name for names in extensions.values() for name in names} - available)
             if unknown:
                 raise ClusterError(f"the image has no extension {', '.join(unknown)}; accepted are {', '.join(sorted(available))}")
-            for change in settings.changes(users, roles, databases, session.verifier):
+            marks = settings.marks(users, roles, tracked or ())
+            for change in [*settings.changes(users, roles, databases, session.verifier), *marks]:
                 self.change(change.text, session.rows, change.statement)
             if any(user["kind"] == settings.POOLER for user in users) and not session.value(HAS_LOGIN_FUNCTION, [settings.LOGIN_BODY]):
                 self.change("the poolers' login function", session.rows, settings.LOGIN_FUNCTION)
             for user in users:
                 if user["kind"] == settings.BACKUP and user["state"] == "present" and not session.value(settings.HAS_BACKUP_FUNCTIONS, [settings.SPACE_BODY]):
                     self.change("the functions of the backups", session.rows, settings.backup_functions(user))
-            for name in (user["name"] for user in users if user["state"] == "absent" and user["name"] in roles):
+            for name in settings.removed(users, roles, tracked):
                 self.change(f"user {name}: removed", self.remove_user, session, name, databases)
         for database, names in extensions.items():
             if self.check_mode and database not in databases:

@@ -26,6 +26,8 @@ EXTENSION = re.compile(r"[a-z][a-z0-9_-]{0,62}")
 SYSTEM_DATABASES = ("postgres", "template0", "template1")
 # May read the verifiers of the users that connect through a pooler.
 LOGIN_READER = "platform_login_reader"
+# The comment on a user that is removed when it is no longer listed.
+TRACKED = "Listed in postgresql_accounts"
 LOGIN_BODY = """
 SELECT rolname::text, rolpassword FROM pg_authid
 WHERE rolname = $1 AND rolcanlogin AND NOT rolsuper AND NOT rolreplication AND coalesce(rolvaliduntil > now(), true)
@@ -73,6 +75,7 @@ class Role:
     verifier: str = ""
     groups: tuple[str, ...] = ()
     acts_as: str = ""
+    comment: str = ""
 
 
 @dataclasses.dataclass(frozen=True)
@@ -188,6 +191,20 @@ def changes(users: t.Sequence[Json], roles: t.Mapping[str, Role], databases: t.M
     for user in present:
         found += user_changes(user, roles.get(user["name"]), databases, verifier)
     return found
+
+
+def removed(users: t.Sequence[Json], roles: t.Mapping[str, Role], tracked: t.Sequence[str] | None) -> list[str]:
+    """Returns the absent users and, if ``tracked`` is given, the marked ones that are no longer listed."""
+    states = {user["name"]: user["state"] for user in users}
+    unlisted = {name: "absent" for name, role in roles.items() if tracked is not None and role.comment == TRACKED}
+    return [name for name, state in {**unlisted, **states}.items() if state == "absent" and name in roles]
+
+
+def marks(users: t.Sequence[Json], roles: t.Mapping[str, Role], tracked: t.Container[str]) -> t.Iterator[Change]:
+    """Yields the comments that the ``tracked`` users lack."""
+    for name in (user["name"] for user in users if user["state"] == "present" and user["name"] in tracked):
+        if roles.get(name, Role()).comment != TRACKED:
+            yield Change(f"user {name}: tracked", f"COMMENT ON ROLE {quoted(name)} IS '{TRACKED}'")
 
 
 def extensions_of(users: t.Sequence[Json]) -> dict[str, list[str]]:

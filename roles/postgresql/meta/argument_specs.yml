@@ -81,7 +81,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Users with a database, beside those of C(platform_apps). A user that is not listed is left alone.
+        description: Users with a database, beside those of C(platform_apps). Deleting an entry removes its user.
         options:
           name:
             type: str

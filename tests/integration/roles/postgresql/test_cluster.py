@@ -225,12 +225,14 @@ def test_another_major_version_is_refused_before_any_change(platform):
 
 
 @pytest.mark.rare
-def test_a_removed_user_leaves_its_data(platform):
+@pytest.mark.parametrize("is_listed", [True, False])
+def test_a_removed_user_leaves_its_data(platform, is_listed):
     user = {"name": "reports", "password": "of reports", "database": "reports"}
     platform.play(("pg1", [hook("settle", vars={"postgresql_accounts": [user]})]))
     url = re.sub(r"//.*@(.*)/shop", r"//reports:of%20reports@\1/reports", platform.url("session"))
     ask(url, "SET ROLE NONE", "CREATE TABLE kept AS SELECT 1 AS one")
-    platform.play(("pg1", [hook("settle", vars={"postgresql_accounts": [{**user, "state": "absent"}]})]))
+    accounts = [{**user, "state": "absent"}] if is_listed else []
+    platform.play(("pg1", [hook("settle", vars={"postgresql_accounts": accounts})]))
     assert platform.sql("SELECT tableowner, to_regrole('reports') FROM pg_tables WHERE tablename = 'kept'", "reports") == [("owner_reports", None)]
     platform.sql("DROP DATABASE reports WITH (FORCE)")
 

@@ -129,6 +129,22 @@ def test_only_what_differs_is_changed(wanted, databases, texts):
 
 
 @pytest.mark.parametrize(
+    ("users", "tracked", "removed", "marked"),
+    [
+        ([user(name="reports")], ["reports"], [], []),
+        ([user(name="reports"), user()], ["app"], [], ["user app: tracked"]),
+        ([], [], ["reports"], []),
+        ([], None, [], []),
+        ([user(state="absent"), user(name="never", state="absent")], ["app", "never"], ["reports", "app"], []),
+    ],
+)
+def test_only_an_account_that_was_listed_goes_with_its_entry(users, tracked, removed, marked):
+    roles = {**ROLES, "reports": Role(comment=settings.TRACKED), "by_hand": Role(comment="Ours")}
+    assert settings.removed(users, roles, tracked) == removed
+    assert [change.text for change in settings.marks(users, roles, tracked or ())] == marked
+
+
+@pytest.mark.parametrize(
     "wrong", [{"name": 'a"; DROP'}, {"name": "postgres"}, {"name": "owner_shop"}, {"password": None}, {"database": "template1"}, {"extensions": ["a b"]}]
 )
 def test_a_wrong_user_is_refused(wrong):
