@@ -22,3 +22,6 @@ breaking_changes:
   - >-
     postgresql - deleting an entry of ``postgresql_accounts`` removes its user, whose login used to stay. The data stay.
     A user whose entry you deleted before the upgrade still needs ``state: absent`` once.
+  - >-
+    A copy such as ``hosts-old.yml`` in the inventory's directory is refused, since Ansible used its hosts and addresses
+    too. Move it elsewhere.

@@ -26,6 +26,8 @@ from .written import LOADER
 
 YAML_EXTENSIONS = ("", ".yml", ".yaml", ".json")
 USUAL_NAMES = ("hosts", "hosts.ini", "inventory", "inventory.ini")
+# As people and file managers name a copy. The group `backup` may have a file of its own.
+COPY_OF_HOSTS = re.compile(r"(?i)hosts[-_. ]+(old|bak|orig|copy|c[oó]pia|antigo|\(\d+\))(?![a-z]).*\.ya?ml")
 GROUP_OR_CONNECTION = re.compile(r"(?m)^\s*\[[^\s\]]+\]|\sansible_\w+=")
 # A host of an INI file that is no inventory: a setting such as NAME=value, a URL or a comma-separated row.
 NO_HOST = re.compile(r"[=/,@]")
@@ -119,7 +121,7 @@ def undeclared_files(sources: t.Iterable[str]) -> list[str]:
     found = []
     for source in filter(os.path.isdir, map(os.path.abspath, sources)):
         for path in filter(os.path.isfile, scanned(source)):
-            if not is_declared(path, os.stat(path).st_mtime_ns):
+            if COPY_OF_HOSTS.fullmatch(os.path.basename(path)) or not is_declared(path, os.stat(path).st_mtime_ns):
                 found.append(path)
     return found
 
@@ -127,6 +129,9 @@ def undeclared_files(sources: t.Iterable[str]) -> list[str]:
 def check_stray_hosts(paths: t.Iterable[str], manager: t.Any) -> None:
     """Raises Refused, or warns. No host is named, because it may be a password from a note."""
     for path in paths:
+        if COPY_OF_HOSTS.fullmatch(os.path.basename(path)):
+            cause = f"{shown(path)} seems to be a copy of hosts.yml, and Ansible would use its hosts and addresses too."
+            raise Refused(cause, "Move it out of the inventory's directory. If you mean to use it, rename it.")
         hosts = [host for host in manager.hosts.values() if host.vars.get("inventory_file") == path]
         text, is_parsed = start_of(path).decode(errors="replace"), path in manager._inventory.processed_sources
         is_program = is_parsed and os.access(path, os.X_OK) and text.startswith(("#!", "\x7fELF"))

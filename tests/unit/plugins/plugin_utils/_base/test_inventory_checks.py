@@ -58,6 +58,8 @@ def test_a_file_that_may_be_an_inventory_gets_a_warning(check, name, text):
         ("more.ini", "other\n[app]\nnode1\n", ["node1", "other"]),
         ("more", "---\nall:\n  hosts: {other: {}}\n", ["node1", "other"]),
         ("more.json", '{"all": {"hosts": {"other": {}}}}', ["node1", "other"]),
+        ("hosts-backup.yml", "backup: {hosts: {other: {}}}", ["node1", "other"]),
+        ("hosts-oldenburg.yml", "app: {hosts: {other: {}}}", ["node1", "other"]),
         ("cloud.sh", """#!/bin/sh\necho '{"all": ["other"], "_meta": {"hostvars": {}}}'\n""", ["node1", "other"]),
         ("notes.md", "other\n", ["node1"]),
         (".notes", "other\n", ["node1"]),
@@ -66,3 +68,9 @@ def test_a_file_that_may_be_an_inventory_gets_a_warning(check, name, text):
 )
 def test_inventories_and_files_without_hosts_pass_in_silence(check, name, text, hosts):
     assert check(name, text) == (hosts, [])
+
+
+@pytest.mark.parametrize("name", ["hosts-old.yml", "hosts_old2.yaml", "hosts copy.yml", "hosts (1).yml"])
+def test_a_copy_of_the_hosts_is_refused_also_if_it_only_has_an_old_address(check, name):
+    with pytest.raises(Refused, match=r"seems to be a copy of hosts\.yml"):
+        check(name, "app: {hosts: {node1: {ansible_host: 192.0.2.9}}}\n")
