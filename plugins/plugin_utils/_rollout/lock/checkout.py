@@ -39,6 +39,8 @@ class Checkout:
     author: str = ""
     subject: str = ""
     files: dict[str, str] = dataclasses.field(default_factory=dict)
+    # The hashes that these files have in the commit.
+    originals: dict[str, str] = dataclasses.field(default_factory=dict)
     # By image, the hash of the files that the committed lock file names, if a newer build has replaced it.
     outdated: dict[str, str] = dataclasses.field(default_factory=dict)
     # The image that update.yml has deployed, and then written into that checkout.
@@ -141,7 +143,8 @@ class Repository:
         found = dataclasses.replace(found, commit=commit, committed=int(committed), author=author, subject=subject[:80])
         files = {} if origin == JOB else self.hashes(filter(str.isprintable, self.uncommitted()))
         email = self.git("var", "GIT_AUTHOR_IDENT").partition("<")[2].partition(">")[0] if files else ""
-        return dataclasses.replace(found, files=files, email=email, outdated=self.outdated())
+        originals = {path: self.git("rev-parse", "--verify", f"HEAD:{path}").strip() for path in files}
+        return dataclasses.replace(found, files=files, originals=originals, email=email, outdated=self.outdated())
 
     def has_commit(self, deployed: Checkout, own: Checkout) -> bool:
         """Tells whether this checkout has the deployed commit, also if that was amended, rebased or squashed."""
@@ -156,13 +159,23 @@ class Repository:
         instead = self.git("log", "--format=%ae %at%n%T", f"{deployed.commit}..HEAD").splitlines() if lacking else []
         return tree in instead or set(lacking) <= set(instead)
 
+    def is_older(self, own: Checkout, deployed: Checkout) -> bool:
+        """Tells whether a job's commit comes before that of the last job. AWX records no date of its commit."""
+        if not (own.commit and deployed.commit) or deployed.author == "AWX":
+            return False
+        if common := self.git("merge-base", "--end-of-options", own.commit, deployed.commit).strip():
+            return common == own.commit != deployed.commit
+        return own.committed < deployed.committed
+
     def lacking_files(self, deployed: Checkout) -> list[str]:
         """Returns the files that never had the deployed content here, unless that person has committed them since."""
         found, here = [], self.hashes(deployed.files)
         since = [f"--since=@{int(deployed.time)}", "-1", "HEAD", "--ignore-missing", f"^{deployed.commit}"]
         by_them = [] if self.is_shallow else ["--fixed-strings", f"--author=<{deployed.email}>"]
         for path, content in deployed.files.items():
-            if here[path] == content or self.git("log", *since, *by_them, "--", path):
+            # The first commit of a shallow clone seems to have changed every file.
+            is_untouched = self.is_shallow and here[path] == deployed.originals.get(path)
+            if here[path] == content or (not is_untouched and self.git("log", *since, *by_them, "--", path)):
                 continue
             if not (content and self.git("log", *since, f"--find-object={content}")):
                 found.append(path)
@@ -181,11 +194,11 @@ class Repository:
         if is_other and deployed.update not in ("", own.update) and not self.has_image(deployed.update):
             cause = f"An update deployed {deployed.update} at {iso(deployed.time)}, and this checkout lacks it."
             return f"{cause}\nRun `git pull`, or `corrente update`, which writes it into the inventory."
-        # The workflows decide among themselves which run is the newest.
-        if deployed.origin == own.origin == JOB:
-            return ""
         did, is_theirs = f"{deployed.person} deployed", deployed.origin != own.origin
         when = f"at {iso(deployed.time)}"
+        if deployed.origin == own.origin == JOB:
+            cause = f"{did} the commit {deployed.commit[:12]} {when}, which is newer than this job's {own.commit[:12]}."
+            return f"{cause}\nRun the job of the newest commit." if self.is_older(own, deployed) else ""
         if deployed.commit and own.commit:
             if not self.has_commit(deployed, own):
                 about = f'"{deployed.subject}" by {deployed.author}, {iso(deployed.committed)}'
