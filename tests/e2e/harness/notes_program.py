@@ -71,8 +71,10 @@ class Counter(http.server.BaseHTTPRequestHandler):
         with connection, connection.cursor() as cursor:
             cursor.execute("SELECT pg_advisory_xact_lock(1); CREATE TABLE IF NOT EXISTS visits ()")
             cursor.execute("INSERT INTO visits DEFAULT VALUES")
-        answer = f"{connection.info.dbname} {count()}".encode()
+        # Requests that wait for Redis must not take all connections.
+        database = connection.info.dbname
         connection.close()
+        answer = f"{database} {count()}".encode()
         self.send_response(200)
         self.send_header("Content-Length", len(answer))
         self.end_headers()
