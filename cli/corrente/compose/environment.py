@@ -7,7 +7,7 @@ import functools
 import re
 
 from corrente import variables
-from corrente.compose import builds, links, local_addresses, network, routes, stores
+from corrente.compose import build_variables, builds, links, local_addresses, network, recipes, routes, stores
 from corrente.compose.model import Service, Stack, Target
 from corrente.yaml_tree import Template
 
@@ -129,11 +129,31 @@ def is_own(name: str, value: str, other: Service) -> bool:
     return other.kind == "redis" and role_of(name)[1] == "database" and bool(value) and not value.isdecimal()
 
 
+def may_be_secret(name: str, value: str, service: Service, stack: Stack) -> bool:
+    """Tells whether a value from an env file or the shell has to be encrypted, although it does not look secret.
+
+    A preview gets random secrets, so the address, user and database of another service stay plain.
+    """
+    if name not in stack.secret_values.private.get(service.name, ()) or variables.is_harmless(name, value):
+        return False
+    if build_variables.FOR_THE_BUILD.fullmatch(name) or name.startswith("PUBLIC_") or value.startswith("/run/secrets/"):
+        return False
+    if (address := ADDRESS.fullmatch(value)) and stack.named(address["host"]):
+        return False
+    role = role_of(name)[1]
+    servers = [other for other in stack.services if recipes.recipe_of(other)]
+    logins = [text for other in servers for own, text in other.environment.items() if role_of(own)[1] == role]
+    return not (role in ("username", "database") and value in logins)
+
+
 def put_variable(name: str, value: str, service: Service, stack: Stack) -> None:
+    is_private = may_be_secret(name, value, service, stack)
     if (public := local_addresses.public_value(name, value, service, stack)) != value:
         service.put("env", name, public)
-    elif not stack.is_secret(name, value):
+    elif not stack.is_secret(name, value) and not (is_private and name.isidentifier()):
         service.put("env", name, variables.for_env(value))
+        if is_private:
+            service.note(f"{name} is not encrypted: a secret needs a name that a shell accepts.")
     elif name.isidentifier():
         service.put("secrets", name, variables.Secret(value))
     else:

@@ -9,7 +9,7 @@ import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
-from corrente import dotenv
+from corrente import dotenv, variables
 from corrente.errors import Failure
 from corrente.text import printable
 
@@ -48,6 +48,9 @@ class Interpolation:
     # What has been filled in so far, in all files.
     characters: int = 0
     references: int = 0
+    # The texts of Compose files that got a value which is not plainly harmless, and how often one was filled in.
+    private: set[str] = dataclasses.field(default_factory=set)
+    private_references: int = 0
 
     def text(self, text: str, place: str, values: Values, depth: int = 0) -> str:
         parts, position = [], 0
@@ -78,6 +81,8 @@ class Interpolation:
             value = self.text(other, place, values, depth)
         elif not is_set:
             self.unset.add(place)
+        elif not (operator == "-" and value == other) and not variables.is_harmless(name, value):
+            self.private_references += 1
         self.used.add((name, value))
         return value
 
@@ -98,7 +103,12 @@ class Interpolation:
         if isinstance(value, list):
             return [self.tree(item, f"{place}[{index}]") for index, item in enumerate(value)]
         self.line = f", in line {self.lines[value]}" if value in self.lines else ""
-        return value if value is None else self.text(value, place, self.values)
+        if value is None:
+            return None
+        before, filled = self.private_references, self.text(value, place, self.values)
+        if self.private_references > before:
+            self.private.add(filled)
+        return filled
 
     def env_file(self, text: str, file: str) -> dict[str, str]:
         found: dict[str, str] = {}

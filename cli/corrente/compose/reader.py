@@ -106,8 +106,9 @@ def read_env_files(service: Service, stack: Stack, env_files: EnvFiles, total: T
             stack.env_files.add(path)
 
 
-def read_environment(service: Service, interpolation: Interpolation) -> None:
-    given = service.take("environment")
+def read_environment(service: Service, interpolation: Interpolation) -> set[str]:
+    """Adds `environment` to the env files' variables. Returns the names whose values the Compose file does not show."""
+    given, private = service.take("environment"), set(service.environment)
     if isinstance(given, list) and not all(isinstance(item, str) for item in given):
         advice = "Write `- NAME=value`, in quotes if it has a colon before a space."
         raise service.refusal("environment", "has an item of environment that is no text", advice)
@@ -124,6 +125,10 @@ def read_environment(service: Service, interpolation: Interpolation) -> None:
             service.note(f"{shown} has no value, and is left out.{advice}")
         else:
             service.environment[name] = interpolation.values[name] if value is None else value
+            private.discard(name)
+            if value is None or (f"{name}={value}" if isinstance(given, list) else value) in interpolation.private:
+                private.add(name)
+    return private
 
 
 def service_of(name: str, keys: Keys, lines: dict[str, int]) -> Service:
@@ -226,13 +231,15 @@ def read(
     stack.hosts = {name: service for service in reversed(stack.services) for name in service.host_names}
     stack.env_files.add(file)
     env_files = functools.cache(functools.partial(variables_in, interpolation))
+    private = {}
     for service in stack.services:
         with reading(service.name, "environment or links", service.lines):
             read_env_files(service, stack, env_files, total)
-            read_environment(service, interpolation)
+            private[service.name] = read_environment(service, interpolation)
             read_links(service, stack)
     stack.interpolated = frozenset(name for name, _value in interpolation.used)
     stack.secret_values = secret_values_of(stack.services, interpolation.used)
+    stack.secret_values.private = private
     if places := ", ".join(sorted(interpolation.unset)):
         stack.notes.append(f"A variable that is not set counts as empty, as in Compose. There is one in {places}.")
     if places := ", ".join(sorted(interpolation.commented)):

@@ -16,6 +16,8 @@ class SecretValues:
     values: set[str] = dataclasses.field(default_factory=set)
     # The lengths of the values, by their first characters.
     lengths: dict[str, set[int]] = dataclasses.field(default_factory=dict)
+    # By service, the variables whose values the Compose file does not show, as they are from env files or the shell.
+    private: dict[str, set[str]] = dataclasses.field(default_factory=dict)
 
     def add(self, value: str) -> None:
         if len(value) >= SHORTEST:
