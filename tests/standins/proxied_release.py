@@ -51,8 +51,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         pass
 
 
-def configuration(port, admin_port, app_port):
-    entry = {"image": "shop", "hosts": "app", "port": app_port, "health": "/up", "routes": ["/"], "assets": False}
+def configuration(port, admin_port, app_port, assets=False):
+    entry = {"image": "shop", "hosts": "app", "port": app_port, "health": "/up", "routes": ["/"], "assets": assets}
     settings, problems = spec.parse("shop", entry)
     assert not problems
     text = TEMPLATE.render({"__app_settings": {**settings, "services": ["app"]}, "platform_domain": DOMAIN})
@@ -93,10 +93,10 @@ class Proxied:
 
 
 @contextlib.contextmanager
-def container():
+def container(*more):
     """Yields the id of a container with HAProxy, in which all proxies run."""
     options = ["--detach", "--init", "--network=host", f"--volume={PROXY / 'proxy.lua'}:/proxy.lua:ro"]
-    made = edge_servers.docker("run", *options, "--entrypoint=sleep", edge_servers.IMAGE, "3600").split()[-1]
+    made = edge_servers.docker("run", *options, *more, "--entrypoint=sleep", edge_servers.IMAGE, "3600").split()[-1]
     try:
         yield made
     finally:
@@ -104,7 +104,7 @@ def container():
 
 
 @contextlib.contextmanager
-def running(proxies, release):
+def running(proxies, release, assets=False):
     """Starts a release, and its proxy in the container ``proxies``."""
     port, admin_port = ports.free_ports(2)
     with contextlib.ExitStack() as stack:
@@ -112,7 +112,7 @@ def running(proxies, release):
         server.release, server.seen = release, []
         threading.Thread(target=server.serve_forever, args=[0.01], daemon=True).start()
         stack.callback(server.shutdown)
-        text = configuration(port, admin_port, server.server_port)
+        text = configuration(port, admin_port, server.server_port, assets)
         words = ["docker", "exec", "--interactive", proxies, "sh", "-c", UNTIL_END_OF_INPUT, "sh", text]
         stack.enter_context(subprocess.Popen(words, stdin=subprocess.PIPE))
         proxied = Proxied(port, admin_port, server.seen)
