@@ -56,7 +56,7 @@ left:
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError
-from ansible_collections.novacorrente.platform.plugins.module_utils._host import removal
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import belongings, removal
 
 
 def main() -> None:
@@ -71,6 +71,7 @@ def main() -> None:
     try:
         if module.params["what"] == "data":
             changed, left = removal.remove_data(root, module.params["tiers"])
+            left += belongings.namesakes(removal.SYSTEM)
         elif module.params["what"] == "timers":
             changed, left = removal.stop_timers(), []
         else:

@@ -24,8 +24,8 @@ NAMES = (
 )  # fmt: skip
 OWN_NAME = re.compile(rf"platform-({'|'.join(NAMES)})($|[-.@])")
 DROP_INS = ("*.d/6[0-9]-platform*.conf", "apt-daily-upgrade.timer.d/platform.conf")
-# Every release has begun its units and drop-ins with this line.
-HEADER = re.compile(rb"# Managed by (Ansible, collection )?novacorrente\.platform\b")
+# Every release has begun its units, drop-ins and programs with this line.
+HEADER = re.compile(rb"(#!.*\n)?# Managed by (Ansible, collection )?novacorrente\.platform\b")
 # systemd-run starts these, so they have no file.
 TRANSIENT = ("platform-backup-drill-*", "restored-beside.*")
 # These have drop-ins of ours, and also serve other people.
@@ -40,21 +40,26 @@ BORROWED = {
     "var/lib/prometheus": "etc/prometheus/platform",
     **dict.fromkeys(REGISTRY, "var/lib/novacorrente/manifests/registry.json"),
 }
+STATES = (
+    "applications", "backup", "certificates", "collector", "container-logs", "exporter", "grafana", "healer",
+    "integrity", "logsearch", "logstore", "move", "registry-removed", "reports", "shipper", "uptime", "volumes",
+)  # fmt: skip
+SETTINGS, PROGRAMS = "etc/platform-*", "usr/local/*bin/platform-*"
+MANIFESTS = "var/lib/novacorrente/manifests/*.json"
 STORED = (
-    "var/lib/platform-*",
-    "var/cache/platform-*",
-    "opt/platform-*",
+    *(f"var/lib/platform-{name}" for name in STATES),
+    *(f"opt/platform-{name}" for name in ("clients", "logsearch", "restic", "tracereceiver", "tracestore")),
+    "var/cache/platform-build",
     "var/log/platform",
-    "var/lib/novacorrente",
-    "etc/platform-*",
     "etc/prometheus/platform",
     "etc/restic-rest-server/platform",
     "etc/docker/platform-registries.json",
     "etc/apt/preferences.d/60-platform-docker",
     "etc/ansible/facts.d/platform.fact",
-    "usr/local/*bin/platform-*",
     "usr/local/lib/platform",
     "usr/local/lib/python3*/dist-packages/platform-clients.pth",
+    # Last, since a repeated removal needs its manifests.
+    "var/lib/novacorrente",
 )
 # Below platform_root, a member's directory has one of these, also after its application was removed.
 OF_A_MEMBER = ("releases", "mounts.json")
@@ -125,6 +130,29 @@ def networks_of(listed: t.Iterable[Json], projects: t.Container[str]) -> list[st
     return found
 
 
+def installed_in(path: pathlib.Path, installed: t.Container[pathlib.Path]) -> list[pathlib.Path]:
+    """Returns the ``installed`` files at or below ``path``, and each directory that has no other file."""
+    if path.is_symlink() or not path.is_dir():
+        return [path] if path in installed else []
+    inner = sorted(path.iterdir())
+    found = [each for child in inner for each in installed_in(child, installed)]
+    return [path] if found == inner else found
+
+
+def settings_and_programs(system: pathlib.Path) -> list[pathlib.Path]:
+    """Returns those that the platform has written. Other people may use the same names and directories."""
+    manifests = [json.loads(file.read_bytes() or b"{}") for file in system.glob(MANIFESTS)]
+    installed = {system / path.lstrip("/") for manifest in manifests for path in manifest.get("paths", ())}
+    settings = [each for path in found_in(system, SETTINGS) for each in installed_in(path, installed)]
+    return settings + [path for path in found_in(system, PROGRAMS) if path in installed or has_header(path)]
+
+
+def namesakes(system: pathlib.Path) -> list[str]:
+    """Returns what has a name like the platform's, to report it after a removal."""
+    others = (f"{folder}/platform-*" for folder in ("var/lib", "var/cache", "opt"))
+    return list(map(str, found_in(system, SETTINGS, PROGRAMS, *others)))
+
+
 def data_of(system: pathlib.Path, root: pathlib.Path, tiers: t.Collection[str]) -> list[pathlib.Path]:
     """All that the platform has stored. Other things below ``root`` are left out, as it may be a shared disk."""
     found = []
@@ -132,8 +160,9 @@ def data_of(system: pathlib.Path, root: pathlib.Path, tiers: t.Collection[str]) 
         if path.name in (*tiers, *OF_THE_ROOT) or any((path / name).exists() for name in OF_A_MEMBER):
             found.append(path)
     found += [system / path for path, sign in BORROWED.items() if (system / sign).exists()]
-    found += [system / path for path in STORED if "*" not in path]
-    found += found_in(system, *(pattern for pattern in STORED if "*" in pattern))
+    found += settings_and_programs(system)
+    for path in STORED:
+        found += found_in(system, path) if "*" in path else [system / path]
     return [path for path in found if os.path.lexists(path)]
 
 

@@ -8,8 +8,10 @@ import re
 import pytest
 from plays import REPOSITORY, write_files
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import Manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import belongings, removal
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import programs
 
 UNITS = belongings.UNITS
 DIRECTORY = belongings.DIRECTORY
@@ -131,15 +133,31 @@ def test_deleting_the_data_leaves_what_others_have_stored(tmp_path, monkeypatch)
     monkeypatch.setattr(removal, "SYSTEM", tmp_path)
     ours = ["srv/journal/claim", "srv/backup/repository/config", "srv/web/data/a", "etc/platform-watch/healer.json"]
     ours += ["srv/.reserve", "var/cache/platform-build/files/a"]
-    ours += ["usr/local/sbin/platform-backup", "var/lib/prometheus/a", "etc/prometheus/platform/web.yml"]
+    ours += ["etc/platform-backup/neo4j/public.crt", "var/lib/platform-backup/a"]
+    ours += ["var/lib/prometheus/a", "etc/prometheus/platform/web.yml"]
     others = ["srv/photos/a", "drive/a", "etc/platform-api/a", "var/lib/docker-registry/a", "etc/docker/daemon.json"]
+    namesakes = ["etc/platform-backup.env", "opt/platform-backup", "usr/local/bin/platform-backup"]
+    others += [*namesakes, "etc/platform-backup/my.key"]
     write_files(tmp_path, dict.fromkeys([*ours, *others], ""))
+    Manifests(str(tmp_path / "var/lib/novacorrente")).record("a", "", [f"/{path}" for path in ours], [])
+    write_files(tmp_path, {"usr/local/sbin/platform-backup": programs.LAUNCHER})
     (tmp_path / "srv/web/link").symlink_to(tmp_path / "drive")
     (tmp_path / "srv/web/mounts.json").write_text(json.dumps({str(tmp_path / "srv/web/link"): "/"}))
     left = [str(tmp_path / "srv/photos"), str(tmp_path / "drive")]
     assert removal.remove_data(str(tmp_path / "srv"), ["backup"]) == (True, left)
     assert files_below(tmp_path) == sorted(others)
     assert removal.remove_data(str(tmp_path / "srv"), ["backup"]) == (False, left[:1])
+    named = [str(tmp_path / path) for path in ["etc/platform-backup", *namesakes]]
+    assert sorted(belongings.namesakes(tmp_path)) == named
+    assert not (tmp_path / "etc/platform-watch").exists()
+
+
+def test_each_data_directory_that_the_product_names_is_deleted():
+    files = [path for folder in ("roles", "plugins", "programs") for path in (REPOSITORY / folder).rglob("*")]
+    text = "\n".join(path.read_text(errors="replace") for path in files if path.is_file() and path.suffix != ".pyc")
+    named = set(re.findall(r"(?:var/lib|var/cache|opt)/platform-[a-z-]+", text))
+    named |= {f"var/lib/{name}" for name in re.findall(r"StateDirectory=(platform-.+)", text)}
+    assert named and named <= set(belongings.STORED)
 
 
 def test_data_are_not_deleted_under_installed_services(tmp_path, monkeypatch):
