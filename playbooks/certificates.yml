@@ -3,10 +3,9 @@
 # Renews the certificates that are due, including the public ones, and gives each host new certificates for its future renewals.
 # The hosts renew by themselves, so it needs no schedule.
 #   ansible-playbook playbooks/certificates.yml -i inventories/prod
-# Tiers get only their certificates: other inventory changes wait for `site.yml`. The run fails and names each member that keeps an old certificate.
+# It refuses an inventory whose variable files have changed since the last deployment.
+# The run fails and names each member that keeps an old certificate.
 #
-# The registry, Prometheus and the backup hosts get all inventory changes, including new passwords that their clients do not have yet.
-# So run `site.yml` immediately after you change a secret.
 # A tier that has to wait, as a single member does until somebody announces its restart, does not hold up the others.
 - name: Issue the certificates, and hand them to the members
   import_playbook: internal/run.yml

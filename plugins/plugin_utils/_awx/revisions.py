@@ -15,6 +15,7 @@ import typing as t
 
 from ...module_utils._base.times import iso
 from .._base.git import git
+from .._rollout.lock.checkout import undeployed
 
 Values = t.Mapping[str, t.Any]
 Admit = t.Callable[[Values], dict[str, t.Any]]
@@ -50,6 +51,9 @@ def admit_job(answer: Values, deployed: Values, revision: str, overwrites: bool)
     """Complete the ``answer`` of checkout.admit, which has found no repository."""
     if not overwrites and (cause := objection(revision, deployed)):
         return {"refusal": f"Nothing was changed. {cause}\n{ADVICE}"}
+    # A scheduled update gets the project's newest commit, also one whose approval was denied.
+    if answer.get("checkout", {}).get("update") and (refusal := undeployed(deployed, answer["checkout"])):
+        return {"refusal": refusal}
     own = {**answer.get("checkout", deployed), "commit": revision, "earlier": earlier_than(revision, deployed)}
     own.update(committed=int(time.time()), author="AWX", subject=f"job {os.environ.get('JOB_ID', '')}")
     return {"commit": revision[:DIGITS], "checkout": own, "replaces": dict(deployed)}

@@ -21,6 +21,7 @@ from .calls.answers import Answer, LockAnswer
 from .calls.requests import Calls, Planned, Progress, Together, ask, on, on_host
 from .desired import intent
 from .desired.reconciler import Reconciler
+from .lock.checkout import undeployed
 from .model import Entry, HostStep, Json, Plan, Turn, outside_turns
 from .planning import maintenance, members, objections, release_tests, rollback, singletons
 from .run import aftermath
@@ -239,14 +240,18 @@ class Engine:
         self.run.record.admitted.update(admitted.values)
         answer: Answer = admitted
         if admitted.checkout is not None:
-            answer = yield from ask(calls.lock(self.run, "renewed", checkout=admitted.checkout))
+            checkout = dict(admitted.checkout)
+            if self.tiers.keys() != self.run.catalog.keys():
+                checkout["settings"] = deployed.get("settings", "")
+            answer = yield from ask(calls.lock(self.run, "renewed", checkout=checkout))
         if admitted.refusal or answer.failed or answer.refused:
             self.problem(admitted.refusal or answer.message)
 
     def admit_renewal(self, deployed: Json) -> Calls[None]:
-        """Refuses a stale checkout, whose old settings and passwords the services would get. Images do not count."""
+        """Refuses a checkout from which the services would get old or undeployed settings. Images do not count."""
         settings = {key: value for key, value in deployed.items() if key not in ("outdated", "update")}
-        if refusal := (yield from ask(kinds.AdmitCheckout(deployed=settings))).refusal:
+        admitted = yield from ask(kinds.AdmitCheckout(deployed=settings))
+        if refusal := admitted.refusal or undeployed(deployed, admitted.checkout):
             self.problem(refusal)
 
     def repair(self, host: str, is_open: bool | None) -> Calls[None]:

@@ -45,6 +45,8 @@ class Checkout:
     outdated: dict[str, str] = dataclasses.field(default_factory=dict)
     # The image that update.yml has deployed, and then written into that checkout.
     update: str = ""
+    # The hash of the inventory's variable files at the last deployment of all tiers.
+    settings: str = ""
     # Who has deployed it first, and when.
     person: str = dataclasses.field(default="", compare=False)
     email: str = dataclasses.field(default="", compare=False)
@@ -79,6 +81,21 @@ def origin_of(inventory: str) -> str:
         return ""
     place = f"{os.path.realpath(inventory)} {os.stat(inventory).st_ino}"
     return hashlib.sha256(os.fsencode(place)).hexdigest()[:16]
+
+
+def settings_in(inventory: str) -> str:
+    """Returns a hash of the inventory's variable files, without the lock file, which each build rewrites."""
+    files = {os.path.relpath(path, inventory): path for path in inventory_files([inventory])}
+    texts = [(name, text_of(files[name])) for name in sorted(files) if name != LOCK_FILE and "/." not in name]
+    return hashlib.sha256(repr(texts).encode()).hexdigest()
+
+
+def undeployed(deployed: Json, own: Json | None) -> str:
+    """Returns the refusal of a run that is no deployment, and would apply changes of ``own`` to some services."""
+    if not own or deployed.get("settings") in (None, "", own.get("settings")):
+        return ""
+    cause = "The inventory has changed since the last deployment, and this run would apply a part of that"
+    return f"Nothing was changed. {cause}.\nRun `corrente deploy` or site.yml first, or undo the change."
 
 
 class Repository:
@@ -136,6 +153,7 @@ class Repository:
     def checkout(self, applications: t.Iterable[str], person: str) -> Checkout:
         origin = origin_of(self.inventory)
         found = Checkout(origin, sorted(applications), person=person, time=time.time())
+        found = dataclasses.replace(found, settings=settings_in(self.inventory))
         if not self.top:
             return found
         shown = self.git("log", "-1", "--format=%H%n%ct%n%an%n%s").encode(errors="replace").decode()

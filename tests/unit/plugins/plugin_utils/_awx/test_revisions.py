@@ -5,9 +5,11 @@ import shutil
 import subprocess
 
 import pytest
+from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx import revisions
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.inputs import Inputs
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import checkout
 
 
 class Run:
@@ -104,3 +106,19 @@ def test_a_project_that_is_not_from_git_has_no_revision_to_compare(world):
     world.commit("1")
     assert not world.deploy(world.laptop)
     assert not world.job("")
+
+
+@pytest.mark.parametrize(
+    ("file", "is_refused"),
+    [("group_vars/all/vault.yml", True), ("host_vars/a.yml", True), (checkout.LOCK_FILE, False), ("README.md", False)],
+)
+def test_a_schedule_does_not_apply_a_commit_that_was_not_deployed(world, monkeypatch, file, is_refused):
+    for project in (world.laptop, world.project):
+        write_files(project / "inventories/prod", {"group_vars/all/vault.yml": "password: old"})
+    world.commit("1")
+    assert not world.deploy(world.laptop)
+    write_files(world.project / "inventories/prod", {file: "password: new"})
+    own = checkout.admit(str(world.project / "inventories/prod"), [], "Ana", False, world.deployed)["checkout"]
+    assert bool(checkout.undeployed(world.deployed, own)) == is_refused
+    monkeypatch.setattr(Run, "raw", {"__update": {"image": f"web@sha256:{'a' * 64}"}})
+    assert ("has changed since the last deployment" in world.job(world.commit("2"))) == is_refused
