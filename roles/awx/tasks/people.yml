@@ -16,11 +16,12 @@
   awx.awx.user:
     username: "{{ item }}"
     state: absent
-  loop: "{{ __awx_users.json.results | map(attribute='username') | difference(__awx.users | map(attribute='name')) | sort }}"
+  loop: "{{ __awx_unlisted | selectattr('last_name', 'eq', __awx_people_source) | map(attribute='username') | sort }}"
 
 - name: Create the users
   awx.awx.user:
     username: "{{ item.name }}"
+    last_name: "{{ __awx_people_source }}"
     password: "{{ item.password }}"
     organization: "{{ awx_organization }}"
     update_secrets: "{{ awx_update_secrets }}"
@@ -48,3 +49,13 @@
     lookup_organization: "{{ awx_organization }}"
   loop: "{{ [] if __awx_incomplete else __awx.grants }}"
   loop_control: {label: "{{ item.role }}: {{ (item.teams | default(item.target_teams))[0] }}"}
+
+- name: Fail for the users whose inventory is unknown
+  ansible.builtin.fail:
+    msg: >-
+      AWX is set up, but {{ __awx_unmarked | join(', ') }} can still log in. This inventory does not list them, and AWX
+      does not say which one did. Run this playbook with their inventory, or delete them in AWX.
+  when: __awx_unmarked | length > 0
+  vars:
+    __awx_unmarked: "{{ __awx_unlisted | rejectattr('last_name', 'match', 'of the inventory ')
+      | map(attribute='username') }}"

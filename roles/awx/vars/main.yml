@@ -260,3 +260,11 @@ __awx_no_log: "{{ platform_secure_logging | default(true) | bool }}"
 # In check mode an object that would be created has no ID, and AWX cannot be asked about the objects that refer to it.
 __awx_incomplete: "{{ ansible_check_mode and query('ansible.builtin.vars', *query('ansible.builtin.varnames', '^__awx_made_'))
   | map(attribute='results', default=[]) | flatten | select('changed') | rejectattr('id', 'defined') | length > 0 }}"
+
+# Each user's last name says which inventory lists that person, so that no other one deletes the user.
+__awx_people_source: >-
+  of the inventory {{ (ansible_inventory_sources | default([])
+  | map('regex_replace', '/([^/]+[.](ya?ml|ini)|hosts)?$', '')
+  | map('basename') | first | default('localhost'))[:100] }}
+__awx_unlisted: "{{ __awx_users.json.results
+  | rejectattr('username', 'in', __awx.users | map(attribute='name') | list) }}"

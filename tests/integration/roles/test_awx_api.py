@@ -191,6 +191,12 @@ def test_people_get_the_jobs_of_their_roles_and_lose_them(tmp_path: pathlib.Path
     assert {user["username"] for user in awx.all("users")} == {"somebody", "person_bea", "person_caio"}
     assert changes(run(tmp_path, awx, with_people(bea="viewer", caio="viewer"))) == 0
 
+    write_files(tmp_path, {"other/hosts.yml": "all: {}"})
+    awx.answer("POST", "/api/v2/organizations/1/users/", {"username": "person_old"})
+    code, shown = run(tmp_path, awx, with_people(eva="viewer"), "-i", f"{tmp_path}/other/hosts.yml")
+    assert code != 0 and "but person_old can still log in" in shown, shown[-3000:]
+    assert members()[0] == {"person_bea", "person_caio", "person_eva"}
+
 
 @needs_collection
 @pytest.mark.parametrize(
