@@ -161,8 +161,8 @@ def data_of(system: pathlib.Path, root: pathlib.Path, tiers: t.Collection[str]) 
             found.append(path)
     found += [system / path for path, sign in BORROWED.items() if (system / sign).exists()]
     found += settings_and_programs(system)
-    for path in STORED:
-        found += found_in(system, path) if "*" in path else [system / path]
+    for name in STORED:
+        found += found_in(system, name) if "*" in name else [system / name]
     return [path for path in found if os.path.lexists(path)]
 
 
