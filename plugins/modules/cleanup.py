@@ -14,6 +14,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Removes them from the host's engine and registry, and sets some disk space aside for a rollback.
+  - Deletes the files that applications wrote outside their volumes, once the time for which they are kept has passed.
   - On a platform with several registries, it then starts the copy of images between them.
   - Private to this collection.
 extends_documentation_fragment:
@@ -63,11 +64,14 @@ removed:
   elements: str
 """
 
+import time
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import cleaning, disks
 from ansible_collections.novacorrente.platform.plugins.module_utils._images import standby
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import kept_files
 
 
 def main() -> None:
@@ -85,6 +89,7 @@ def main() -> None:
     try:
         disks.use_reserves(root)
         Journal(root).claim()
+        kept_files.expire(root, time.time())
         needs = cleaning.updated_needs(root, params["tiers"], params["spared"])
         kept = [*params["wanted"], *cleaning.kept_here(root)]
         kept += [image for images in needs["tiers"].values() for image in images or ()]

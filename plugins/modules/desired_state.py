@@ -70,6 +70,10 @@ observed:
   description: The members and the holds.
   returned: success
   type: dict
+kept_files:
+  description: By application, the records of the files that it wrote outside its volumes.
+  returned: success
+  type: dict
 histories:
   description: By application, the release sets of its member.
   returned: with O(histories)
@@ -92,6 +96,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._desired imp
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, as_json
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import disks
+from ansible_collections.novacorrente.platform.plugins.module_utils._release import kept_files
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.engine import Engine
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import PROXY
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
@@ -125,7 +130,7 @@ def act(params: t.Mapping[str, t.Any], check: bool) -> dict[str, t.Any]:
     seen = observation.observe(root, desired, params["apps"])
     if params["histories"]:
         found["histories"] = {name: observation.history_of(root, name) for name in seen.members}
-    return {**found, "observed": as_json(seen)}
+    return {**found, "observed": as_json(seen), "kept_files": kept_files.listed(root)}
 
 
 def main() -> None:

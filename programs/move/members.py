@@ -20,6 +20,7 @@ from ...plugins.module_utils._base.parallel import together
 from ...plugins.module_utils._host.applications import record_of
 from ...plugins.module_utils._release.data_directories import DataDirectories, data_in
 from ...plugins.module_utils._release.engine import Engine
+from ...plugins.module_utils._release.kept_files import KeptFiles
 from ...plugins.module_utils._release.model import PROXY, Place
 from ...plugins.module_utils._release.on_disk import Releases
 from .records import Platform
@@ -59,6 +60,7 @@ class Members:
         found = []
         for base in glob.glob(f"{glob.escape(self.root)}/*"):
             found += [f"{base}/{name}" for name in (*data_in(base), "assets")]
+            found += [each["directory"] for each in KeptFiles(base).whole().values()]
         for releases in self.releases.values():
             found += DataDirectories(releases.base).known_mounts()
         return outermost(found)
@@ -107,6 +109,7 @@ class Members:
         for is_last in (False, True):
             if now := [each for each in containers if (each.service in last) == is_last]:
                 engine.stop(now)
+        engine.keep_files(containers)
 
     def remove(self) -> None:
         """The releases and the data stay."""

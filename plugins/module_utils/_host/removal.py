@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import math
 import os
 import pathlib
 import shutil
@@ -15,6 +16,10 @@ import typing as t
 from .._base import docker
 from .._base.files import Json
 from .._base.tree import TreeError
+from .._release import kept_files
+from .._release.engine import Engine
+from .._release.model import LABEL_APP
+from .._release.on_disk import Releases
 from . import address, belongings
 
 SYSTEM = pathlib.Path("/")
@@ -62,6 +67,9 @@ def remove_containers(root: str) -> bool:
     if identities := [item["Id"] for item in containers]:
         # Some remove themselves when they stop, so only the list afterwards counts.
         docker.run("stop", *identities)
+        for name in {item["Labels"].get(LABEL_APP) for item in containers} - {None}:
+            engine = Engine(Releases(root, name), False)
+            engine.keep_files(engine.containers())
         docker.run("rm", "--force", *identities)
     address.clear_members(root)
     for network in belongings.networks_of(listed("/networks"), projects):
@@ -105,6 +113,8 @@ def remove_data(root: str, tiers: t.Collection[str]) -> tuple[bool, list[str]]:
     """Whether there was anything, and what is left: below ``root``, or in data directories elsewhere."""
     if belongings.units_of(SYSTEM).files:
         raise TreeError("The platform's services are still installed, so its data were not deleted.")
+    # Some may be on Docker's disk.
+    kept_files.expire(root, math.inf)
     base = pathlib.Path(root)
     paths, directories = belongings.data_of(SYSTEM, base, tiers), belongings.data_directories(base)
     for path in paths:

@@ -27,6 +27,8 @@ from .._base.tree import (
 
 # In a member's directory, what `corrente db import` has replaced. In a data directory, what a rebuild has set aside.
 BEFORE_IMPORT, LOST = "before-import", ".lost"
+# In a member's directory, what its containers have written outside their volumes.
+KEPT_FILES = "kept-files"
 
 
 def data_in(base: str) -> list[str]:
@@ -37,7 +39,7 @@ def data_in(base: str) -> list[str]:
     if not os.path.isdir(base):
         return []
     names = os.listdir(base)
-    found = {name for name in names if name.startswith("data") or name == BEFORE_IMPORT}
+    found = {name for name in names if name.startswith("data") or name in (BEFORE_IMPORT, KEPT_FILES)}
     for path in (*(os.path.join(base, name) for name in names), *DataDirectories(base).known_mounts()):
         if path.startswith(os.path.join(base, "")) and os.path.isdir(os.path.join(path, LOST)):
             found.add(os.path.relpath(path, base).split(os.sep)[0])

@@ -19,10 +19,12 @@ import typing as t
 
 from .._base import docker
 from .._base.docker import Answer
+from .._base.files import Json
 from .._base.parallel import together
 from .._base.redaction import advice, excerpt, shown
 from .._base.tree import TreeError, devices_of
 from . import starts
+from .kept_files import KeptFiles, mounted_volumes
 from .model import (
     LABEL_TIER,
     PROXY,
@@ -33,6 +35,7 @@ from .model import (
     parse_containers,
     project_of,
     repo_digest,
+    same_containers,
 )
 from .on_disk import Releases
 
@@ -47,6 +50,7 @@ class Engine:
 
     def __init__(self, releases: Releases, check_mode: bool) -> None:
         self.releases, self.tier, self.check_mode = releases, releases.tier, check_mode
+        self.kept = KeptFiles(releases.base)
 
     # Containers
 
@@ -91,9 +95,11 @@ class Engine:
     def start(self, place: Place, recreate: list[str], timeout: int) -> None:
         """Start a release in a slot and wait until it is healthy; services in ``recreate`` are recreated even where nothing about them changed."""
         # Compose would fail by its name, or start it under that.
-        left_over = [c.name for c in self.containers() if c.slot == place.slot and c.left_over]
+        there = [c for c in self.containers() if c.slot == place.slot]
+        left_over = [c.name for c in there if c.left_over]
         if left_over:
             docker.run("rm", *left_over)
+        self.keep_files(c for c in there if c.service in recreate or not same_containers(c.release, place.release))
         if recreate:
             self.compose(place, ["rm", "--force", "--stop", *recreate])
         deadline = time.monotonic() + timeout
@@ -136,8 +142,41 @@ class Engine:
         if code != 0:
             raise TreeError(f"tier {self.tier}: its containers could not be stopped: {(err or out).strip()[-1500:]}")
 
+    def writers(self, containers: t.Iterable[Container]) -> list[Json]:
+        """Inspects the application's own containers among these. One that has never run has written nothing."""
+        names = [c.name for c in containers if c.of_app and c.service != PROXY and c.state != "created"]
+        code, out, err = docker.run("inspect", "--type", "container", *names) if names else Answer(0, "", "")
+        if code != 0:
+            raise TreeError(f"tier {self.tier}: its containers could not be inspected: {err.strip()[-1500:]}")
+        return list(json.loads(out or "[]"))
+
+    def keep_files(self, going: t.Iterable[Container]) -> None:
+        """Stops the containers that can write outside their volumes, and keeps those files, before any removal."""
+        by_name = {f"/{c.name}": c for c in going}
+        writable = [each for each in self.writers(by_name.values()) if not each["HostConfig"]["ReadonlyRootfs"]]
+        if running := [by_name[each["Name"]] for each in writable if each["State"]["Running"]]:
+            self.stop(running)
+        for each in writable:
+            try:
+                self.kept.keep(each)
+            except OSError as error:
+                name = each["Name"].lstrip("/")
+                raise TreeError(
+                    f"tier {self.tier}: the files that {name} wrote outside its volumes cannot be kept, so it is only "
+                    f"stopped: {error.strerror}. Fix that and run again, or give them up with `docker rm {name}`."
+                ) from error
+
+    def hand_over_files(self) -> None:
+        """Moves kept files into the volumes of the current release."""
+        if self.kept.whole():
+            slot = self.releases.here().slot
+            for each in self.writers(c for c in self.containers() if c.slot == slot)[:1]:
+                self.kept.hand_over(mounted_volumes(each))
+
     def remove_others(self, here: Place, containers: list[Container]) -> None:
         """Remove the containers that are not in the slot that is kept. Each has the time to stop in that its release gave it."""
+        if any(c.of_app and c.slot != here.slot for c in containers):
+            self.keep_files(c for c in self.containers() if c.slot != here.slot)
         for slot in sorted({c.slot for c in containers if c.slot != here.slot}):
             code, out, err = 0, "", ""
             is_application = all(c.of_app for c in containers if c.slot == slot) and self.releases.slots(here.release)
@@ -162,6 +201,7 @@ class Engine:
 
     def remove_all(self) -> None:
         """Remove the containers and networks of both slots, also where their release is no longer on disk."""
+        self.keep_files(self.containers())
         for slot in SLOTS:
             code, out, err = docker.run("compose", "--project-name", project_of(self.tier, slot), "down", "--remove-orphans")
             if code != 0:

@@ -21,6 +21,7 @@ from .._base.tree import ROOT, Owner, TreeError, TreeFile, read_file, write_file
 from . import overlay
 from .assets import Store, assets_in, assets_of, candidates_in
 from .engine import Engine
+from .kept_files import KeptFiles
 from .on_disk import FROM_IMAGE, Releases
 from .volumes import NewVolume
 
@@ -57,7 +58,7 @@ def with_entry(text: str, number: str, rest: str) -> str:
 class FromImage:
     def __init__(self, wanted: Wanted, releases: Releases, engine: Engine, owner: Owner) -> None:
         self.wanted, self.releases, self.engine, self.owner = wanted, releases, engine, owner
-        self.assets = Store(releases.base)
+        self.assets, self.kept = Store(releases.base), KeptFiles(releases.base)
 
     def directories(self) -> dict[str, str]:
         """The path in the container by each volume's directory on the host."""
@@ -79,6 +80,7 @@ class FromImage:
                     self.name_user(users, self.text_of(container, "/etc/passwd"), self.text_of(container, "/etc/group"))
                 if reads_assets:
                     self.take_assets(image, container)
+        self.kept.hand_over({path: directory for directory, path in self.directories().items()})
         self.prune_assets()
         return bool(volumes or needs_user or needs_assets)
 
@@ -93,6 +95,8 @@ class FromImage:
 
     def make_volume(self, directory: str, path: str, container: str) -> None:
         volume = NewVolume(directory, self.owner, self.wanted["open_volumes"])
+        # First, since they may be newer versions of the image's files.
+        self.kept.fill(path, volume.partial, self.directories().values())
         with self.archive(["cp", "--follow-link", f"{container}:{path}", "-"]) as archive:
             if archive:
                 volume.fill(archive, self.wanted["as_root"])

@@ -123,6 +123,8 @@ class Release:
                 there = self.engine.images_there(images)
             self.releases.write(release, whole, owner)
             changed |= bool(from_image and from_image.provide(release))
+            if from_image and current != release:
+                self.engine.kept.check_room()
             write_tree(self.live.staged, live, owner)
             if state == NEW:
                 # Nothing runs that could be disturbed, and validation needs the files where the containers will look for them.
@@ -190,6 +192,7 @@ class Release:
             self.reload(record["reload"])
         else:
             times = self.switch(wanted, seen)
+            self.engine.hand_over_files()
             # New processes have read the new files, those that were kept have not.
             if self.live.reload_owed():
                 self.reload(record["reload"])
@@ -207,6 +210,7 @@ class Release:
             begin = time.time()
             self.engine.remove_others(here, containers)
             self.last_switch.end()
+            self.engine.hand_over_files()
             self.journal.note("retired", tier=self.tier, release=old[0].release, seconds=_since(begin))
         return self.answer(CHANGED if old else CURRENT, bool(old), [f"{c.service}: release {c.release} in slot {c.slot}" for c in old], here.release)
 

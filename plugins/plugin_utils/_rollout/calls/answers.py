@@ -8,6 +8,7 @@ import json
 import typing as t
 
 from ....module_utils._base.points import Point
+from ....module_utils._release.kept_files import Kept
 from ..._base import failed_commands
 from ..model import Json, Result, Staged, Values
 
@@ -89,6 +90,7 @@ class StateAnswer(Answer):
     observed: Json | None = None
     desired: Json | None = None
     histories: t.Mapping[str, Staged] = dataclasses.field(default_factory=dict)
+    kept_files: t.Mapping[str, list[Kept]] = dataclasses.field(default_factory=dict)
 
 
 class GateAnswer(Answer):

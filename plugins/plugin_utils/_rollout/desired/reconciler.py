@@ -13,6 +13,7 @@ from ..calls.answers import StateAnswer
 from ..calls.kinds import ExchangeState, LockNotes, Say, StateOptions
 from ..calls.requests import Calls, Together, ask
 from ..model import Json
+from ..run import kept_files
 from ..run.state import DONE, LOST, REBUILT, RECORD, Run
 from ..steps import calls
 from ..steps.context import Settings, corrente, settings_of
@@ -187,12 +188,21 @@ class Reconciler:
                 return
             answers = yield from self.observe()
         for host, answer in answers.items():
+            self.report_files(host, answer)
             if answer.is_error:
                 record.problems.append(f"What runs on {host} could not be checked: {answer.message}")
             elif answer.lost:
                 self.warnings.append(f"{host} cannot be reached, so what runs there was not checked.")
         placed = {name: entry["hosts"] for name, entry in self.run.catalog.items()}
         self.report(reconcile.with_inventory(record.desired, record.observed, placed))
+
+    def report_files(self, host: str, answer: StateAnswer) -> None:
+        """Names the files that applications wrote outside their volumes. The notification gets the first line."""
+        for app, records in answer.kept_files.items():
+            hosts = self.run.catalog[app]["hosts"] if app in self.run.catalog else ()
+            text = kept_files.report(app, host, records, len(hosts) * (host in hosts), self.command(["deploy"]))
+            self.warnings.append(text)
+            self.run.record.notes.append(text.partition("\n")[0])
 
     def report(self, actions: t.Sequence[reconcile.Action]) -> None:
         """Makes a problem, a warning or the work of a later run of each action that is left.
