@@ -209,8 +209,8 @@ class Release:
         if old and not self.module.check_mode:
             begin = time.time()
             self.engine.remove_others(here, containers)
-            self.last_switch.end()
             self.engine.hand_over_files()
+            self.last_switch.end()
             self.journal.note("retired", tier=self.tier, release=old[0].release, seconds=_since(begin))
         return self.answer(CHANGED if old else CURRENT, bool(old), [f"{c.service}: release {c.release} in slot {c.slot}" for c in old], here.release)
 
