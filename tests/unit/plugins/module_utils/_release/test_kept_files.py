@@ -208,6 +208,14 @@ def test_the_advised_line_fits_the_entry(host, mounted, hosts, line):
     assert "/app/uploads" in [volumes.volume(each)["path"] for each in given.get("volumes", given).values()]
 
 
+def test_the_layer_is_found_in_containerds_image_store(host, monkeypatch):
+    container = {**host.container(UPLOADS), "Driver": "overlayfs", "GraphDriver": None}
+    printed = f"mount -t overlay overlay / -o index=off,workdir=/w,upperdir={host.upper},lowerdir=/l:{host.image}\n"
+    monkeypatch.setattr(subprocess, "run", lambda *_words, **_options: types.SimpleNamespace(stdout=printed))
+    host.kept.keep(container)
+    assert host.stored() == [UPLOADS] and host.records()[0]["folders"] == {"/app/uploads": 2}
+
+
 def test_a_storage_driver_without_layers_is_reported(host):
     host.kept.keep({**host.container(UPLOADS), "Driver": "vfs", "GraphDriver": {"Data": None}})
     assert "are lost, because Docker's storage driver" in host.said()
