@@ -12,7 +12,8 @@ platform_apps:
     # The worker names the same databases, so both have the same rows and queues.
     uses: &shop_uses
       postgresql: {database: shop}
-      redis: {database: shop}
+      # Celery's channels have the number of the database in their names.
+      redis: {database: shop, channels: shared}
     env: &shop_env
       SITE_HOST: "django.{{ platform_domain }}"
       DATABASE_URL: ${postgresql.url}

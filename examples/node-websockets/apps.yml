@@ -9,6 +9,7 @@ platform_apps:
     # How long a release waits for open WebSockets.
     drain_seconds: 5
     uses:
-      redis: {database: chat}
+      # All users of Redis have the same channels, so give yours names of their own.
+      redis: {database: chat, channels: shared}
     env:
       REDIS_URL: ${redis.url}

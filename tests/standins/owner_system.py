@@ -168,8 +168,10 @@ class System:
 
 
 def deployable(folder: pathlib.Path) -> pathlib.Path:
-    """With the secrets and the images that a first run makes."""
+    """With the secrets and the images that a first run makes. The secrets are in no vault."""
     path = copy_with_answers(folder)
+    hosts = path / "hosts.yml"
+    hosts.write_text(hosts.read_text().replace("platform_accept_risks: [", "platform_accept_risks: [SECRET_PLAIN, "))
     write_files(path, {"group_vars/all/made.yml": {**SECRETS, "platform_images": IMAGES}})
     return path
 

@@ -10,6 +10,8 @@ import re
 import shlex
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.words import doubt
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.sizes import MIB, in_bytes
 from corrente.compose import links
 from corrente.compose.model import Service, Stack, Target, Urgent, is_true, listed, mapping
@@ -99,6 +101,16 @@ def command(service: Service, stack: Stack, _target: Target) -> None:
     for key in ("entrypoint", "command"):
         if (given := service.take(key)) is not None:
             service.entry[key] = words_of(given, key, service, stack)
+
+
+def quote_commands(service: Service) -> None:
+    """Writes a command that looks like one for a shell as a text in single quotes. Compose ran no shell either."""
+    entry = service.entry
+    variables = {*entry.get("env", ()), *entry.get("secrets", ())}
+    for key in spec.COMMANDS:
+        given = entry.get(key)
+        if isinstance(given, list) and all(type(word) is str for word in given) and doubt(given, variables):
+            entry[key] = shlex.join(given)
 
 
 def limit_of(service: Service, name: str, short_key: str, read: t.Callable[[str], float | None]) -> float:

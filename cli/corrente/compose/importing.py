@@ -15,7 +15,7 @@ import click
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, load, misfits, services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import image_checks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import growth, image_checks
 from corrente import yaml_tree
 from corrente.compose import accounting, apoc, report, stores, translation
 from corrente.compose.model import Choices, Stack, Target
@@ -48,7 +48,7 @@ def services_for(stack: Stack, root: pathlib.Path, choices: Choices) -> list[str
     return sorted({stores.KINDS[each.kind].group for each in found.services if each.kind})
 
 
-def target_of(inventory: Inventory, hosts: str) -> Target:
+def target_of(inventory: Inventory, hosts: str, placeholders: t.Collection[str] = ()) -> Target:
     if not inventory.groups.get(hosts):
         groups = ", ".join(name for name, members in inventory.groups.items() if members)
         raise Failure(f"The inventory has no hosts in a group {hosts!r}.", f"Accepted for --hosts is one of {groups}.")
@@ -65,9 +65,13 @@ def target_of(inventory: Inventory, hosts: str) -> Target:
             ports.update(each["port"] for each in entry["ports"] if "any" not in each["from"])
     project, versions = inventory.project, {"mongodb": str(inventory.value("mongodb_version", role="mongodb"))}
     count = len(inventory.groups[hosts])
-    return Target(
+    target = Target(
         project.root, hosts, offered, reserved, at_root, ports, exposed, domain, count, versions, project.command
     )
+    own = {name for name, entry in inventory.catalog.items() if not entry["example"]} - set(placeholders)
+    users = {service: own.intersection(entry["clients"]) for service, entry in offered.items()}
+    # Stateful applications run on that host too.
+    return dataclasses.replace(target, users=users, one_host=growth.group_of(min(inventory.groups[hosts])))
 
 
 def write_report(project: Project, given: Stack, stack: Stack) -> pathlib.Path:
@@ -95,10 +99,23 @@ def switch_on_apoc(project: Project) -> list[pathlib.Path]:
     return list(settings.files)
 
 
+def add_group(inventory: Inventory, group: str, host: str) -> list[pathlib.Path]:
+    """Returns the files that have changed."""
+    advice = f"The entries are written. Add the group {group} with the host {host} yourself."
+    settings = SettingsFiles(inventory, advice)
+    file = settings.file_at(inventory.project.directory / "hosts.yml")
+    if not file.names("all", "children"):
+        raise Failure(f"The groups do not come from all.children in {file.path}.", advice)
+    file.set(["all", "children", group, "hosts"], {host: {}})
+    settings.save()
+    return list(settings.files)
+
+
 def write(project: Project, given: Stack, choices: Choices, hosts: str, replace: bool, dry_run: bool) -> None:
     with opened(project) as store:
-        target, names = target_of(store.inventory, hosts), store.inventory.applications()
+        names = store.inventory.applications()
         placeholders = placeholders_in(store.entries, names)
+        target = target_of(store.inventory, hosts, placeholders)
         if target.at_root in placeholders:
             target = dataclasses.replace(target, at_root="")
         stack = translation.translate(given, target, choices)
@@ -127,7 +144,10 @@ def write(project: Project, given: Stack, choices: Choices, hosts: str, replace:
         click.echo("platform_apps:" + yaml_tree.block(yaml_tree.tagged(entries), "\n") + "\n\nNothing was changed.")
         return
     # After the entries, which may be in the same file.
-    settings = switch_on_apoc(project) if apoc.is_needed(stack) else []
+    groups, settings = store.inventory.groups, []
+    if target.one_host not in groups and any(each.entry["hosts"] == target.one_host for each in stack.apps):
+        settings += add_group(store.inventory, target.one_host, min(groups[hosts]))
+    settings += switch_on_apoc(project) if apoc.is_needed(stack) else []
     image_checks.store_unchecked(str(project.directory), {each.app: each.source_mounts for each in stack.apps})
     files = " and ".join(map(os.path.relpath, [store.entries.path, *settings, write_report(project, given, stack)]))
     click.echo(report.for_terminal(stack))

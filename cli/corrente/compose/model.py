@@ -213,6 +213,7 @@ class Target:
 
     ``edge_ports`` are taken on the hosts of the edge, and ``exposed`` asks a registry for the ports of an image.
     ``versions`` are those that the inventory sets, and ``command`` words a command of corrente for it.
+    ``users`` has the applications that use each data service, and ``one_host`` is a group of the first host alone.
     """
 
     root: pathlib.Path
@@ -226,6 +227,8 @@ class Target:
     host_count: int = 1
     versions: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
     command: t.Callable[[str], str] = "`corrente {}`".format
+    users: t.Mapping[str, t.Collection[str]] = dataclasses.field(default_factory=dict)
+    one_host: str = "one_host"
 
 
 class Choices(t.NamedTuple):

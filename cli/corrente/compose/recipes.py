@@ -8,7 +8,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.singleton import SCHEDULERS
 from corrente.compose import builds
-from corrente.compose.model import Service, Stack, Target, Urgent
+from corrente.compose.model import Service, Stack, Target
 
 
 class Recipe(t.NamedTuple):
@@ -75,6 +75,9 @@ def is_for_visitors(service: Service) -> bool:
 def limit_containers(service: Service, stack: Stack, target: Target) -> None:
     """Compose ran one container. Only what serves visitors and writes to no volume gets a second for a release."""
     entry, recipe = service.entry, recipe_of(service)
+    if entry.get("replicas", 1) > 1 and SCHEDULERS.search(builds.program_of(service)):
+        entry["singleton"] = False
+        service.note("Each of its replicas runs a scheduler, as under Compose, and so does each host.")
     if entry.get("once") or entry.get("replicas", 1) > 1:
         return
     volumes = entry.get("volumes", {})
@@ -93,5 +96,18 @@ def limit_containers(service: Service, stack: Stack, target: Target) -> None:
     elif written or not is_for_visitors(service) or SCHEDULERS.search(builds.program_of(service)):
         entry["strategy"] = "stop_first"
         service.remark("It has `strategy: stop_first`. If two may run at once, remove that for releases without a gap.")
-        if target.host_count > 1:
-            service.note(Urgent("Compose ran one container, and now each host runs one. Use a group with one host."))
+
+
+def keep_directories(service: Service, stack: Stack, target: Target) -> None:
+    """Compose ran on one host, where a named volume was one directory, and an anonymous one was the service's own."""
+    entry = service.entry
+    if entry.get("stateful"):
+        return
+    volumes = entry.get("volumes", {})
+    for name, given in volumes.items():
+        is_twice = any(name in other.entry.get("volumes", ()) for other in stack.apps if other is not service)
+        if is_twice and name not in stack.volumes.values():
+            volumes[name] = {**({"path": given} if isinstance(given, str) else given), "from": service.app}
+    if target.host_count > 1 and (volumes or builds.arguments(service, "VOLUME") or "strategy" in entry):
+        entry["hosts"] = target.one_host
+        service.remark(f"It runs on one host, as under Compose: its group is {target.one_host}.")

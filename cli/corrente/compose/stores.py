@@ -29,6 +29,8 @@ KINDS = {
     "neo4j": Kind("neo4j", "neo4j", "NEO4J", ("database", *LOGIN), "5.26"),
     "s3": Kind("minio", "minio", "MINIO", ("endpoint", "region", *LOGIN)),
 }
+# What the platform's server has only once, by the name of the option that shares it.
+COMMON = {"redis": "channels", "neo4j": "graph"}
 S3_NAMES = {"username": "access_key", "password": "secret_key"}
 EXTENSIONS = {"pgvector": "vector", "postgis": "postgis"}
 BUCKET_VARIABLE = re.compile(r"(?i)(?!.*(KEY|SECRET|PASS|TOKEN|REGION)).*BUCKET")
@@ -93,6 +95,21 @@ def complete(store: Service, users: t.Sequence[Service], has_twin: bool) -> None
             options["extensions"] = [EXTENSIONS[store.product]]
         if store.kind == "s3":
             options.update(buckets_of(store, user, users[0]))
+
+
+def keep_apart(store: Service, users: t.Sequence[Service], twins: t.Sequence[Service], others: t.Iterable[str]) -> None:
+    """Leaves a server's graph or channels to its own clients, as under Compose.
+
+    ``twins`` are the file's servers of its kind, and ``others`` the applications that already use the platform's.
+    """
+    option = COMMON[store.kind]
+    rivals = [*others, *(twin.name for twin in twins[: twins.index(store)] if not twin.obstacle)]
+    if rivals:
+        store.hinder(f"its clients would share the {option} of the platform's server with {', '.join(rivals)}")
+    # The clients of one Redis have one database, which says that they share its channels.
+    if rivals or len(twins) > 1 or (store.kind == "neo4j" and len(users) > 1):
+        for user in users:
+            user.entry["uses"][store.kind][option] = "shared"
 
 
 def note_version(store: Service, version: str) -> None:

@@ -75,7 +75,11 @@ def note_rest(service: Service) -> None:
 def finish_store(store: Service, stack: Stack, target: Target) -> None:
     users = [service for service in stack.apps if service.used.get(store.kind) is store]
     if users:
-        stores.complete(store, users, sum(other.kind == store.kind for other in stack.services) > 1)
+        twins = [other for other in stack.services if other.kind == store.kind]
+        stores.complete(store, users, len(twins) > 1)
+        if store.kind in stores.COMMON:
+            others = set(target.users.get(store.kind, ())) - {service.app for service in stack.apps}
+            stores.keep_apart(store, users, twins, sorted(others))
     else:
         store.hinder("no variable of an application has its address")
     if len(store.logins) > 1 or len(store.numbers) > 1:
@@ -114,6 +118,7 @@ def attempt(stack: Stack, target: Target, choices: Choices) -> None:
     links.connect_unnamed(stack)
     links.set_orders(stack)
     run({"volumes": recipes.apply, "command": recipes.limit_containers}, stack, target)
+    run({"volumes": recipes.keep_directories}, stack, target)
     development.withhold_keys(stack, target)
     ways_in.note_all(stack, target)
     for store in stack.services:
@@ -137,6 +142,7 @@ def translate(original: Stack, target: Target, choices: Choices) -> Stack:
         service.entry = {key: service.entry[key] for key in spec.KEYS if key in service.entry}
         if service.entry.get("build", {}).keys() == {"context"}:
             service.entry["build"] = service.entry["build"]["context"]
+        container.quote_commands(service)
         note_rest(service)
         check(service)
     return stack

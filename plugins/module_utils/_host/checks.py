@@ -330,7 +330,7 @@ def check_processor(architecture: str, flags: t.Container[str], tiers: t.Contain
 
 
 def check_kernel_release(running: str, installed: str, mongodb_version: str, signature: str = "") -> list[Finding]:
-    """``installed`` is a newer kernel, if there is one. A warning, because the image may not be of that version."""
+    """``installed`` is a newer kernel, if there is one. The risk can be accepted, because the image may not be of that version."""
     if kernels.breaks_mongodb(running, mongodb_version, signature):
         release, message = running, f"The kernel is {running}."
         fix = "Boot an accepted kernel. Or use MongoDB 7.0, if it has no data yet: docs/reference/versions.md."
@@ -341,7 +341,7 @@ def check_kernel_release(running: str, installed: str, mongodb_version: str, sig
         return []
     message += f" MongoDB {mongodb_version} does not start on it, or crashes."
     fix = kernels.image_advice(release, signature) or fix
-    return [finding("KERNEL_BREAKS_MONGODB", message, "kernel", release, kernels.ACCEPTED, fix, WARNING)]
+    return [finding("KERNEL_BREAKS_MONGODB", message, "kernel", release, kernels.ACCEPTED, fix)]
 
 
 def check_kernel(features: t.Mapping[str, bool]) -> list[Finding]:

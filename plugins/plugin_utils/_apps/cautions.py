@@ -7,7 +7,7 @@ import datetime
 import typing as t
 import zoneinfo
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import singleton, words
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import COMMANDS, App, AppProblem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import cron
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import unquoted_in
@@ -23,18 +23,16 @@ def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: date
         others = f" (as do {', '.join(unquoted[1:])})" if unquoted[1:] else ""
         problem = f"arrives as written{others}, but an inventory that AWX imports has the number or boolean that YAML makes of it"
         yield AppProblem(name, unquoted[0], None, problem, "a text in quotes", "APP_UNQUOTED", fix="Put quotes around each value.")
-    for key in COMMANDS:
+    # With an entrypoint such as [sh, -c], each command is a script.
+    has_shell = bool(app["entrypoint"] and words.SCRIPT_OPTION.fullmatch(app["entrypoint"][-1]))
+    for key in () if has_shell else COMMANDS:
         if app[key] and (doubt := words.doubt(given[key], {*app["env"], *app["secrets"]})):
             problem = f"has {doubt}, which the program gets as it is, because no shell runs the command"
             fix = 'Write [sh, -c, "..."] if a shell is meant. Otherwise put that word into single quotes in a text.'
             yield AppProblem(name, key, None, problem, words.WITH_SHELL, "APP_COMMAND", fix=fix)
-    if singleton.is_needed(app):
-        problem = "starts a scheduler. Two run during each release and on several hosts, and start each task twice"
-        fix = "Add singleton: true." + (" Give it an entry of its own, without a port." if app["port"] else "")
-        key = "command" if app["command"] else "entrypoint"
-        yield AppProblem(name, key, None, problem, "a scheduler with singleton: true", "APP_SINGLETON", fix=fix)
     for service, connection in app["external"].items():
-        if fix := connection.tls_fix:
+        if connection.tls_fix and service not in app["accept_unsafe"]:
+            fix = f"{connection.tls_fix} To accept the risk, add {service} to accept_unsafe in the entry {name}."
             problem = "has no TLS, or does not check the server's certificate"
             yield AppProblem(name, f"uses.{service}.url", None, problem, "verified TLS", "APP_EXTERNAL_TLS", fix=fix)
     own_zone = app["env"].get("TZ", "").removeprefix(":")
@@ -42,7 +40,7 @@ def cautions(app: App, given: t.Mapping[str, t.Any], time_zone: str, today: date
     if is_open and runs_at_other_times(cron.parse(app["schedule"]), own_zone, time_zone, today):
         problem = f"follows platform_time_zone ({time_zone}), and not the job's TZ ({own_zone})"
         fix = f"Add time_zone: {own_zone} to the entry. To keep the present times, add time_zone: {time_zone}."
-        yield AppProblem(name, "schedule", app["schedule"], problem, "a job with time_zone", "APP_SCHEDULE", fix=fix)
+        yield AppProblem(name, "schedule", app["schedule"], problem, "a job with time_zone", "APP_TIME_ZONE", fix=fix)
     time_zone = app["time_zone"] or time_zone
     if app["schedule"] and (skipped := skipped_run(cron.parse(app["schedule"]), time_zone, today)):
         problem = f"is due on {skipped:%Y-%m-%d at %H:%M}, a time that {time_zone} leaves out, so that run does not take place"

@@ -1,30 +1,68 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Volumes and numbered databases that applications share, or seem to. Pure."""
+"""Finds what applications share, seem to share or run twice without saying so. Pure."""
 
 from __future__ import annotations
 
 import itertools
-import re
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import numbered, services, volume_backup, volumes
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec import App, AppProblem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.readers import suggestion
+from .._base.readers import suggestion
+from . import numbered, services, singleton, volume_backup, volumes
+from .ownership import Running, Wanted
+from .records import in_service, origin_of, pinned
+from .spec import App, AppProblem
 
 Apps = t.Mapping[str, App]
 Hosts = t.Mapping[str, t.Sequence[str]]
+# Tells of a service whether each application has a database of its own by default.
+Separate = t.Callable[[str], bool]
+CHANNELS_SHARED = "APP_CHANNELS_SHARED"
 
 
-class Database(t.NamedTuple):
+class Use(t.NamedTuple):
+    """An application on one server of a service.
+
+    ``name`` is that of its database. ``family`` is the data name of the entry that it extends, or its own.
+    """
+
     app: App
+    options: services.Fields
     name: str
     stated: bool
+    family: str
+
+    def overlaps(self, other: Use) -> bool:
+        """Tells whether their prefixes leave them a key or a channel in common."""
+        shorter, longer = sorted((each.options.get("key_prefix", "") for each in (self, other)), key=len)
+        return bool(longer.startswith(shorter))
 
 
-def same_image(one: App, other: App) -> bool:
-    """Whatever their versions are."""
-    first, second = (re.sub(r"(:[^:/@]*)?(@.*)?$", "", str(app["image"]), count=1) for app in (one, other))
-    return first == second
+def work_together(one: App, other: App) -> bool:
+    """Tells whether they are two programs of the same code, as a site and its worker are.
+
+    Two instances of one program are not, and neither are two servers with data of their own.
+    """
+    # An entry with `build` may have no image yet.
+    if {*one["unread"], *other["unread"]} - {"build"} or (one["stateful"] and other["stateful"]):
+        return False
+    code, other_code = ((origin_of(app), (app["build"] or {}).get("dockerfile")) for app in (one, other))
+    differ = any(one[key] != other[key] for key in ("kind", "command", "entrypoint"))
+    return bool(code[0]) and code == other_code and differ
+
+
+def scheduler_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
+    """Yields each scheduler of which two could run, unless its entry has `singleton: false`."""
+    for name, app in apps.items():
+        is_open = set(app["unread"]) <= {"build"} and not app["states_singleton"]
+        if not (is_open and singleton.is_needed(app, len(hosts.get(name, ())))):
+            continue
+        problem = "starts a scheduler. Two run during each release and on several hosts, and start each task twice"
+        fix = "Add singleton: true."
+        if app["port"] and not app["kubernetes"]:
+            fix = "Give the scheduler an entry of its own, with singleton: true and without a port."
+        fix += " If several may run at once, write singleton: false."
+        key = "command" if app["command"] else "entrypoint"
+        yield AppProblem(name, key, None, problem, "a scheduler with singleton: true", "APP_SINGLETON", fix=fix)
 
 
 def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
@@ -41,9 +79,10 @@ def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
                 yield AppProblem(app["name"], f"volumes.{name}", None, problem, "one host, or per_host: true", "APP_VOLUME_APART", fix=fix)
     for one, other in itertools.combinations(apps.values(), 2):
         for name, volume in other["volumes"].items():
-            if name in one["volumes"] and not volume["from"] and not one["volumes"][name]["from"] and same_image(one, other):
+            if name in one["volumes"] and not volume["from"] and not one["volumes"][name]["from"] and work_together(one, other):
                 problem = f"is not the directory that {one['name']} has by that name"
-                fix = f"To share it, write {name}: {{path: {volume['path']}, from: {one['name']}}}. To keep two, write from: {other['name']}."
+                fix = f"To keep two, add from: {other['name']} to this volume. "
+                fix += f"To use that of {one['name']}, write {name}: {{path: {volume['path']}, from: {one['name']}}}."
                 yield AppProblem(other["name"], f"volumes.{name}", None, problem, "a volume with from", "APP_VOLUME_APART", fix=fix)
 
 
@@ -97,41 +136,116 @@ def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence
         yield AppProblem(app["name"], "image", None, f"declares the volume {path}, {problem}", accepted, "APP_IMAGE_VOLUME", fix=fix)
 
 
-def database_problems(apps: Apps, providers: services.Providers, separate: t.Callable[[str], bool]) -> t.Iterator[AppProblem]:
-    """``separate`` tells of a service whether each application has a database of its own by default."""
-    servers: dict[tuple[str, str, str], list[Database]] = {}
-    for app in apps.values():
+def family_of(name: str, apps: Apps) -> str:
+    chain = [name]
+    while (base := apps[chain[-1]]["extends"]) in apps and base not in chain:
+        chain.append(base)
+    return str(apps[chain[-1]].get("data_name") or chain[-1])
+
+
+def uses_by_server(apps: Apps, providers: services.Providers, separate: Separate) -> dict[tuple[str, str], list[Use]]:
+    """Returns the users by service and server. Without numbered databases, each family counts as a database."""
+    servers: dict[tuple[str, str], list[Use]] = {}
+    for name, app in apps.items():
         for provider, options in services.valid_options(app, providers):
-            service, rule = provider["offers"]["name"], provider["offers"]["numbered"]
+            service, rule, family = provider["offers"]["name"], provider["offers"]["numbered"], family_of(name, apps)
+            use, places = Use(app, options, family, True, family), [""]
             if rule:
-                chosen = options[rule["option"]]
-                database = Database(app, numbered.name_of(app["data_name"], chosen, separate(service)), bool(chosen))
-                for server in rule["spans"].get(options.get(rule["within"]), [options.get(rule["within"], "")]):
-                    servers.setdefault((service, rule["option"], server), []).append(database)
-    for (service, option, _server), databases in servers.items():
-        for index, database in enumerate(databases):
-            if problem := database_problem(database, databases[:index], f"uses.{service}.{option}"):
-                yield problem
+                chosen, within = options[rule["option"]], options.get(rule["within"], "")
+                database = numbered.name_of(app["data_name"], chosen, separate(service))
+                use, places = Use(app, options, database, bool(chosen), family), rule["spans"].get(within, [within])
+            for server in places:
+                servers.setdefault((service, server), []).append(use)
+    return servers
 
 
-def database_problem(own: Database, earlier: t.Sequence[Database], key: str) -> AppProblem | None:
+def databases_of(app: App, providers: services.Providers, separate: Separate) -> set[str]:
+    """Returns the databases that its entry leads to, in all services."""
+    found = set()
+    for provider, options in pinned(app, providers, separate):
+        if (provider["offers"]["data"] or {}).get("noun") == "database":
+            found.update(item["what"] for item in in_service(provider, options))
+    return found
+
+
+def common_problems(apps: Apps, providers: services.Providers, separate: Separate) -> t.Iterator[AppProblem]:
+    """Yields each application that would share a server's one graph, or its one set of channels, without saying so.
+
+    Those with the same database have said so among themselves, and one of them can speak for all.
+    """
+    databases = {name: databases_of(app, providers, separate) for name, app in apps.items()}
+
+    def are_strangers(one: Use, other: Use, option: str) -> bool:
+        has_same_data = option == "graph" and databases[one.app["name"]] & databases[other.app["name"]]
+        return one.name != other.name and one.overlaps(other) and not has_same_data
+
+    for (service, _server), everyone in uses_by_server(apps, providers, separate).items():
+        for option in {"channels", "graph"}.intersection(everyone[0].options):
+            uses = [use for use in everyone if use.options[option] != "none"]
+            settled = {use.name for use in uses if use.options[option] == "shared"}
+            for use in uses:
+                others = [other.app["name"] for other in uses if are_strangers(use, other, option)]
+                if others and use.name not in settled:
+                    settled.add(use.name)
+                    yield common_problem(use.app["name"], service, option, ", ".join(others))
+
+
+def common_problem(name: str, service: str, option: str, others: str) -> AppProblem:
+    fix = f"If that is meant, write {option}: shared among the options of {service} in the uses of {name}. "
+    if option == "graph":
+        problem = f"is not set, and {name} can read and delete all that {others} store in the only graph"
+        fix += "Otherwise give one of them a server of its own: docs/guides/run-a-database.md."
+    else:
+        problem = f"is not set, and {name} and {others} get each other's messages on channels of the same name"
+        fix += "If it needs no pub/sub, write channels: none, which restarts the server."
+    key, code = f"uses.{service}.{option}", f"APP_{option.upper()}_SHARED"
+    return AppProblem(name, key, None, problem, f"a stated {option} option", code, fix=fix)
+
+
+def adds_channels(running: Running, wanted: Wanted) -> bool:
+    """Tells whether an application gets channels that it does not have yet.
+
+    One whose hosts have not answered counts as unchanged.
+    """
+    for name, record in wanted.items():
+        if record["is_preset"] or not (running.keys() & (record["hosts"] or running)):
+            continue
+        earlier = [apps[name] for apps in running.values() if name in apps]
+        for service, options in record["accounts"].items():
+            had = [old.get("accounts", {}).get(service, {}) for old in earlier if service in old.get("uses", ())]
+            if options.get("channels", "none") != "none" and all(each.get("channels") == "none" for each in had):
+                return True
+    return False
+
+
+def database_problems(apps: Apps, providers: services.Providers, separate: Separate) -> t.Iterator[AppProblem]:
+    for (service, _server), uses in uses_by_server(apps, providers, separate).items():
+        if rule := providers[service]["offers"]["numbered"]:
+            for use in uses:
+                if problem := database_problem(use, uses, f"uses.{service}.{rule['option']}"):
+                    yield problem
+
+
+def database_problem(own: Use, everyone: t.Sequence[Use], key: str) -> AppProblem | None:
+    earlier = everyone[: everyone.index(own)]
     name, number = own.app["name"], numbered.number_of(own.name)
     for other in earlier:
         if other.name != own.name and numbered.number_of(other.name) == number:
             problem = f"is database {number}, and so is that of {other.app['name']}"
             fix = f"Give the application that has no keys yet another name, or a free number from 1 to {numbered.FIRST_DERIVED - 1}."
             return AppProblem(name, key, own.name, problem, "a database of its own, or the same name in both", "APP_USES", fix=fix)
-    unasked = [other.app["name"] for other in earlier if other.name == own.name == numbered.SHARED and not (own.stated and other.stated)]
+    if own.stated:
+        return None
     # An entry that extends another has asked for its database.
-    extending = [other.app["name"] for other in earlier if other.app["extends"] == name]
-    unasked = [each for each in unasked if each not in extending and not own.app["extends"]]
-    if unasked:
-        problem = f"is the shared database, so {name} and {', '.join(unasked)} see each other's keys and can take each other's jobs"
-        fix = f"If that is meant, set {key} to {numbered.SHARED} in each. Otherwise set it to a name of its own, which starts empty."
+    sharers = [each for each in everyone if each.name == own.name and each.family != own.family and each.overlaps(own)]
+    if sharers and own.name == numbered.SHARED:
+        others = ", ".join(each.app["name"] for each in sharers)
+        problem = f"is the shared database, so {name} and {others} see each other's keys and can take each other's jobs"
+        fix = f"To keep that, set {key} to {numbered.SHARED}. Otherwise give it a name of its own, which starts empty."
         return AppProblem(name, key, None, problem, "a stated database", "APP_KEYS_SHARED", fix=fix)
     for other in earlier:
-        if other.name != own.name and not (own.stated or other.stated) and same_image(own.app, other.app):
-            problem = f"is not that of {other.app['name']}, which has the same image, so a job of one does not reach the other"
-            fix = f"To share it, set {key} to {other.name}. To keep two, set it to {own.name}."
+        if other.name != own.name and not other.stated and work_together(own.app, other.app):
+            problem = f"is not that of {other.app['name']}, which has the same code, so jobs do not pass between them"
+            fix = f"To keep two, set {key} to {own.name}. To use that of {other.app['name']}, set it to {other.name}."
             return AppProblem(name, key, None, problem, "a stated database", "APP_KEYS_APART", fix=fix)
     return None

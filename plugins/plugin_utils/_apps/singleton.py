@@ -43,8 +43,9 @@ def faults(app: t.Mapping[str, t.Any], stated: t.Container[str]) -> t.Iterator[F
         yield "singleton", True, "is for workers and jobs", accepted
 
 
-def is_needed(app: t.Mapping[str, t.Any]) -> bool:
+def is_needed(app: t.Mapping[str, t.Any], host_count: int) -> bool:
     """Returns whether the application's command is a known scheduler, of which two could run."""
-    runs_once = app["singleton"] or app["stateful"] or app["once"] or app["schedule"]
+    has_one_container = app["strategy"] == "stop_first" and app["replicas"] == host_count == 1 and not app["kubernetes"]
+    runs_once = app["singleton"] or app["stateful"] or app["once"] or app["schedule"] or has_one_container
     words = [*(app["entrypoint"] or ()), *(app["command"] or ())]
     return not runs_once and bool(SCHEDULERS.search(" ".join(words)))

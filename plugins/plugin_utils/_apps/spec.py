@@ -123,6 +123,7 @@ class Application(t.TypedDict):
     requests: list[routes.Request]
     smoke: list[routes.Request]
     has_session: bool
+    states_singleton: bool
     host_name: str
     called: bool
     migrates: bool
@@ -200,7 +201,7 @@ KEYS: dict[str, Key] = {
     "routes": Key(v.list_of(routes.route), [], shapes=True, web=True),
     "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
     "tcp_ports": Key(v.tcp_ports, {}, shapes=True, web=True),
-    "accept_unsafe": Key(v.list_of(v.matching(r"[\w.-]+", "the name of a variable, command or entrypoint")), []),
+    "accept_unsafe": Key(v.list_of(v.matching(r"[\w.-]+", "the name of a variable or a service, command or entrypoint")), []),
     "sticky": Key(sticky, "", shapes=True, web=True),
     "maintenance": Key(v.boolean, False, shapes=True, web=True),
     "retry": Key(v.boolean, True, shapes=True, web=True),
@@ -397,6 +398,7 @@ def derived(app: App, stated: t.Sequence[str]) -> App:
         "requests": requests,
         "smoke": smoke,
         "has_session": "probe_session" in stated,
+        "states_singleton": "singleton" in stated,
         "host_name": routes.asked_host(served[0] if served else None),
         "assets": bool(app["assets"] and served and app["protocol"] == "http" and not app["kubernetes"]),
         # Until the catalog knows of another application that uses it.

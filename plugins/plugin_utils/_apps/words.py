@@ -56,8 +56,10 @@ def doubt(value: t.Any, variables: t.Container[str]) -> str:
     """What a valid command has that a shell would change and the program gets as it is. ``variables`` are those of the application."""
     words = command(value)
     if not any(SCRIPT_OPTION.fullmatch(word) for word in words):
-        for name in re.findall(r"\$\{?(\w+)", " ".join(words)):
-            if name in variables and f"'${name}'" not in str(value if isinstance(value, str) else ""):
+        # In a text, single quotes say that the characters are meant.
+        meant = QUOTED.sub(lambda part: part[0] * (part[0][0] == '"'), value) if isinstance(value, str) else None
+        for name in re.findall(r"\$\{?(\w+)", " ".join(words) if meant is None else meant):
+            if name in variables:
                 return f"${name}"
     if isinstance(value, str):
         for pattern, what in DOUBTS:

@@ -35,7 +35,12 @@ class Growth:
 
     @property
     def own_group(self) -> str:
-        return "only_" + re.sub(r"\W", "_", self.old)
+        return group_of(self.old)
+
+
+def group_of(host: str) -> str:
+    """Returns the name of the group that has only this host."""
+    return "only_" + re.sub(r"\W", "_", host)
 
 
 def free_names(taken: t.Container[str], count: int) -> list[str]:

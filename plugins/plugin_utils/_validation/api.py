@@ -9,7 +9,7 @@ import typing as t
 
 from .._base.values import Hosts, Values
 from .findings import Findings
-from .preset_settings import check_job_limits, check_not_null, refuse, texts_of, warn
+from .preset_settings import check_job_limits, check_not_null, no_match, refuse, texts_of
 from .tier import Tier
 from .wording import listing, show
 from .worker import NAME, gold_names
@@ -47,20 +47,20 @@ def check_users(findings: Findings, host: str, users: t.Any) -> None:
             accepted = f"a list with any of {listing(USER_ROLES)}"
             refuse(findings, host, f"{variable}.roles", "is no list of known roles", accepted)
         if name == "admin":
-            warn(findings, host, variable, "has no effect: api_admin_password replaces it", "another name")
+            no_match(findings, host, variable, "has no effect: api_admin_password replaces it", "another name")
 
 
 def check_matches(findings: Findings, host: str, values: Values, tables: list[str]) -> None:
-    """Warns of what the API takes, and never finds. ``tables`` are those that the workers write."""
+    """Refuses what the API takes, and never finds. ``tables`` are those that the workers write."""
     for table in texts_of(values, "api_public_tables"):
         if tables and NAME.fullmatch(table) and table not in tables:
             problem = f"has {show(table)}, which is no gold table of worker_tables"
-            warn(findings, host, "api_public_tables", problem, f"*, or any of {listing(tables)}")
+            no_match(findings, host, "api_public_tables", problem, f"*, or any of {listing(tables)}")
     for origin in texts_of(values, "api_cors_origins"):
         is_odd = origin != origin.lower() or re.fullmatch(r"https:.*:443|http:.*:80", origin)
         if is_odd and origin != f"https://{values.get('platform_domain')}":
             problem = f"has {show(origin)}, which no browser sends"
-            warn(findings, host, "api_cors_origins", problem, "an origin in lower case, without the default port")
+            no_match(findings, host, "api_cors_origins", problem, "an origin in lower case, without the default port")
 
 
 def check_api(findings: Findings, _name: str, _tier: Tier, members: t.Sequence[str], hosts: Hosts) -> None:

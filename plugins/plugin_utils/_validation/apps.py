@@ -80,7 +80,11 @@ def check_apps(
         return bool(view(first).flag(providers[service]["hosts"][0], providers[service]["offers"]["variables"].get("separate", "")))
 
     placed = {name: entry["hosts"] for name, entry in catalog.items()}
-    for problem in [*sharing.volume_problems(apps, placed), *sharing.database_problems(apps, providers, separate)]:
+    shared = [*sharing.volume_problems(apps, placed), *sharing.database_problems(apps, providers, separate)]
+    # A preset has no entry that could say so, and its channels have names of their own.
+    own = {name: app for name, app in apps.items() if name not in view(first).presets}
+    shared += sharing.common_problems(own, providers, separate)
+    for problem in [*shared, *sharing.scheduler_problems(apps, placed)]:
         report(findings, problem, hosts_of(problem.app))
     for name, app in apps.items():
         # A cluster has a DNS of its own.
@@ -104,9 +108,14 @@ def check_apps(
     return architectures, wanted
 
 
+def running_of(answers: ownership.Values) -> ownership.Running:
+    """Returns the records of the applications on each host that the module preflight has reached."""
+    return {host: answer["applications"]["apps"] for host, answer in answers.items() if "applications" in answer}
+
+
 def check_data(findings: Findings, wanted: ownership.Wanted, answers: ownership.Values, allowed: list[str]) -> None:
     """``answers`` are those of the module preflight."""
-    running = {host: answer["applications"]["apps"] for host, answer in answers.items() if "applications" in answer}
+    running = running_of(answers)
     for problem, host in ownership.problems(running, wanted, allowed):
         report(findings, problem, [host])
     for host in running:

@@ -37,7 +37,8 @@ def check_host_keys(findings: Findings, hosts: t.Mapping[str, t.Mapping[str, t.A
             variable="ansible_host_key_checking",
             value="undefined",
             accepted="true",
-            fix="Set ansible_host_key_checking: true in the inventory, and give jobs a file with the hosts' keys (docs/awx.md).",
+            fix="Set ansible_host_key_checking: true in the inventory, and give jobs a file with the hosts' keys (docs/awx.md). "
+            "To go on without the check, set it to false.",
         )
 
 

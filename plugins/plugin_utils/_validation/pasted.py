@@ -56,7 +56,7 @@ def stray_character(text: str) -> str:
 
 
 def check_typed_values(findings: Findings, hosts: Hosts, names: t.Collection[str]) -> None:
-    """Warns of the variables among ``names`` whose format has let such a character pass."""
+    """Refuses the variables among ``names`` whose format has let such a character pass."""
     reported = {re.split(r"[.\[]", finding.variable or "")[0] for finding in findings.sorted()}
     for host, variables in hosts.items():
         for name in sorted(set(names).intersection(variables) - reported):

@@ -18,7 +18,7 @@ def refuse(findings: Findings, host: str, variable: str, problem: str, accepted:
     findings.add("PRESET_SETTING", f"{variable} {problem}.", host, variable=variable, accepted=accepted, fix=fix)
 
 
-def warn(findings: Findings, host: str, variable: str, problem: str, accepted: str) -> None:
+def no_match(findings: Findings, host: str, variable: str, problem: str, accepted: str) -> None:
     message = f"{variable} {problem}."
     findings.add("PRESET_NO_MATCH", message, host, variable=variable, accepted=accepted, fix="Correct or remove it.")
 

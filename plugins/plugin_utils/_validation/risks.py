@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Entry
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR, WARNING, code_of, too_few_code
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR, WARNING, code_of, too_few_code, zone_loss_code
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tiers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import closest, show
@@ -22,7 +22,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 def check_risks(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:
     names = sorted({str(item) for values in hosts.values() for item in risks_of(values)})
     acceptable = [code for code, entry in CODES.items() if entry.acceptable]
-    acceptable += sorted({too_few_code(name, tier.noun) for name, tier in tiers.items() if tier.minimum > 1} - set(acceptable))
+    for name, tier in tiers.items():
+        own = [too_few_code(name, tier.noun), zone_loss_code(name)] if tier.minimum > 1 else []
+        acceptable += [code for code in own if code not in acceptable]
     for name in names:
         if name in acceptable:
             continue
@@ -59,8 +61,8 @@ def accept_single_members(hosts: t.Mapping[str, dict[str, t.Any]], catalog: Cata
             values["platform_accept_risks"] = list(dict.fromkeys([*risks_of(values), *codes]))
 
 
-def accept_risks(findings: t.Sequence[Finding], hosts: Hosts) -> list[Finding]:
-    """Errors that the operator accepts for all hosts concerned become warnings."""
+def accept_risks(findings: t.Sequence[Finding], hosts: Hosts, undecided: t.Container[str] = ()) -> list[Finding]:
+    """Errors that the operator accepts for all hosts concerned become warnings, and so do the codes ``undecided``."""
     result = []
     for finding in findings:
         concerned = [hosts[host] for host in finding.hosts if host in hosts] or list(hosts.values())
@@ -68,5 +70,10 @@ def accept_risks(findings: t.Sequence[Finding], hosts: Hosts) -> list[Finding]:
         code = code_of(finding.code)
         if finding.level == ERROR and code and code.acceptable and accepted:
             finding = dataclasses.replace(finding, level=WARNING, accepted_risk=True)
+        elif finding.code in undecided:
+            finding = dataclasses.replace(finding, level=WARNING)
+        elif code and code.is_decision and code.acceptable and "platform_accept_risks" not in (finding.fix or ""):
+            way = f"If it is meant, add {finding.code} to platform_accept_risks."
+            finding = dataclasses.replace(finding, fix=f"{finding.fix or ''} {way}".strip())
         result.append(finding)
     return sorted(result, key=lambda item: item.level != ERROR)

@@ -18,6 +18,7 @@ from ansible.errors import AnsibleActionFail
 
 from ...module_utils._base.inert import hide_secrets
 from ...module_utils._base.tunnel import divert
+from .._apps import sharing
 from .._apps.build import image_name
 from .._apps.image import pinned
 from .._apps.load import Inventory, survey
@@ -32,16 +33,16 @@ from .._catalog.catalog import edge_hosts, managed_hosts, rolled, unplaced
 from .._catalog.ports import with_agents
 from .._catalog.sources import extra_sources, own_sources
 from .._host import fingerprints
-from . import unsafe
 from .addresses import check_addresses, check_ssh_addresses
 from .api import USER_ROLES
 from .app_files import check_app_files
-from .apps import check_app_clusters, check_apps, check_data, check_same_apps
+from .apps import check_app_clusters, check_apps, check_data, check_same_apps, running_of
 from .architecture import Offered, built_for
 from .backup import check_backup_place
 from .ca import check_ca_files
 from .causes import Sources, only_causes
 from .clusters import check_clusters, check_groups, check_unused_groups
+from .codes import code_of
 from .controller_setup import check_agent_keys, check_host_keys, check_packages
 from .edge import check_edge_certificate
 from .extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
@@ -103,7 +104,7 @@ class Validation:
         name_the_ways(findings)
         locate(findings, self._variables)
         stoppable = [name for name, entry in rolled(self._known).items() if entry["validation"]["stoppable"]]
-        return self._result(findings, hosts, secrets, stoppable)
+        return self._result(findings, hosts, secrets, stoppable, adds_channels=False)
 
     def with_hosts(self, checked: dict[str, t.Any], preflight: dict[str, t.Any]) -> dict[str, t.Any]:
         """Adds what the hosts have answered to the result ``checked``."""
@@ -113,7 +114,8 @@ class Validation:
         if not checked.get("error_count"):
             allowed = names_in(self._templar.template(self._variables.get("leave_data")))
             check_data(findings, checked.get("applications", {}), preflight, allowed)
-        return self._result(findings, hosts, set(), checked.get("stoppable", []))
+        adds_channels = sharing.adds_channels(running_of(preflight), checked.get("applications", {}))
+        return self._result(findings, hosts, set(), checked.get("stoppable", []), adds_channels)
 
     def _result(
         self,
@@ -121,14 +123,17 @@ class Validation:
         hosts: dict[str, t.Any],
         secrets: set[str],
         stoppable: list[str],
+        adds_channels: bool,
     ) -> dict[str, t.Any]:
         risks = {name: {"platform_accept_risks": host["risks"]} for name, host in hosts.items()}
-        self.findings = accept_risks(findings.sorted(), risks)
-        if self._variables.get("__validate_before_images"):
-            self.findings = [finding for finding in self.findings if not waits_for_images(finding)]
+        # Applications that already run side by side go on. Only the hosts can tell that one is new.
+        undecided = set() if adds_channels else {sharing.CHANNELS_SHARED}
         # A recovery or a reboot brings back what has run before, and must not wait for a decision.
         if self._variables.get("__validate_as_deployed"):
-            self.findings = [finding for finding in self.findings if finding.code not in unsafe.CODES]
+            undecided = {name for name in findings.codes() if (code := code_of(name)) and code.is_decision}
+        self.findings = accept_risks(findings.sorted(), risks, undecided)
+        if self._variables.get("__validate_before_images"):
+            self.findings = [finding for finding in self.findings if not waits_for_images(finding)]
         for finding in self.findings:
             for field in ("message", "value", "accepted", "fix"):
                 if text := getattr(finding, field):
@@ -234,7 +239,7 @@ class Validation:
             check_protections(findings, stated, task_vars.get("inventory_dir") or "")
             zones = {host: str(values.get("platform_zone", "")) for host, values in hosts.items()}
             three = lock_hosts.chosen(managed, groups.get("ops", ()), "", lambda host: zones.get(host, ""))
-            check_superseded(findings, raw[managed[0]], catalog, three)
+            check_superseded(findings, raw[managed[0]], three)
 
         # Late, since `corrente` asks the registries meanwhile.
         if inventory.applications() or misfits:

@@ -10,7 +10,7 @@ from .._apps.development import debugging
 from .._apps.spec import App, AppProblem
 from .._secrets.placeholder_keys import placeholders
 
-PLACEHOLDER, DEBUG = CODES = ("APP_PUBLIC_PLACEHOLDER", "APP_PUBLIC_DEBUG")
+PLACEHOLDER, DEBUG = "APP_PUBLIC_PLACEHOLDER", "APP_PUBLIC_DEBUG"
 
 
 def is_public(app: App) -> bool:

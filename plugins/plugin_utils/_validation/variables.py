@@ -195,7 +195,7 @@ def check_problems(findings: Findings, host: str, problems: t.Mapping[str, Templ
 def check_unknown(
     findings: Findings, host: str, names: t.Iterable[str], known: t.Collection[str], roles: t.Iterable[str], show_value: t.Callable[[str], str]
 ) -> None:
-    """Names that no role knows: an error with a role's prefix, a warning if almost a role's variable."""
+    """Names that no role knows: those with a role's prefix, and those that are almost a role's variable."""
     prefixes = tuple(f"{role}_" for role in roles)
     by_initial: dict[str, list[str]] = collections.defaultdict(list)
     for item in known:

@@ -12,7 +12,7 @@ import typing as t
 from .._base.characters import first_odd
 from .._base.values import Hosts, Values
 from .findings import Findings
-from .preset_settings import check_not_null, refuse, warn
+from .preset_settings import check_not_null, no_match, refuse
 from .scheduler import check_scheduler
 from .tier import Tier
 from .wording import listing, show
@@ -87,7 +87,7 @@ class Tables:
         if not all(isinstance(column, str) and column for column in columns):
             self.refuse(f"{place}.key", f"is {show(key)}", "a list of column names")
         elif odd := [show(column) for column in columns if first_odd(column[0] + column[-1])]:
-            warn(self.findings, self.host, f"{place}.key", f"has {listing(odd)}", "the names of columns")
+            no_match(self.findings, self.host, f"{place}.key", f"has {listing(odd)}", "the names of columns")
 
     def check_rules(self, rules: t.Any, place: str) -> None:
         if rules is not None and dictionaries_in(rules) != rules:
@@ -110,7 +110,7 @@ class Tables:
             self.refuse(f"{place}.uri", "is no URI that the worker reads", accepted)
         elif files and uri.startswith("file:///sources/") and uri not in files:
             problem = f"is {show(uri)}, which worker_source_files does not have"
-            warn(self.findings, self.host, f"{place}.uri", problem, f"one of {', '.join(files)}")
+            no_match(self.findings, self.host, f"{place}.uri", problem, f"one of {', '.join(files)}")
         if self.is_one_of(source["format"], f"{place}.format", OPTIONS) and source.get("options") is not None:
             self.has_keys(source["options"], f"{place}.options", (), OPTIONS[source["format"]])
 

@@ -30,6 +30,8 @@ offers:
   name: neo4j
   client: files
   port: 7687
+  options:
+    graph: {default: "", pattern: "|shared", accepted: shared}
   variables: {edition: neo4j_edition}
   choices:
     # A cluster passes writes on to its leader only for clients that ask for routing.

@@ -44,11 +44,13 @@ offers:
       accepted: queue, which keeps its data, cache, which evicts keys, or both
     database: {default: "", pattern: "|[0-9]{1,3}|[a-z][a-z0-9_-]{0,47}", accepted: "a name of small letters, digits, _ and -, a number below 1000, or shared"}
     key_prefix: {default: "", pattern: "[A-Za-z0-9_.:-]*", accepted: "letters, digits and _.:-"}
+    channels: {default: "", pattern: "|shared|none", accepted: "shared, or none for an application without pub/sub"}
   variables: {separate: redis_separate_databases}
   numbered: {option: database, within: instance, spans: {both: [queue, cache]}}
   choices:
     # COPY can write to another database.
     own_commands: {by: apart, cases: {"True": " -copy +flushdb", "False": ""}}
+    no_channels: {by: channels, cases: {"": "", shared: "", none: " resetchannels"}}
     port: {by: instance, cases: {queue: 6380, cache: 6379, both: 6380}}
     master: {by: instance, cases: {queue: queue, cache: cache, both: queue}}
     cache_port: {by: instance, cases: {queue: 6379, cache: 6379, both: 6378}}
@@ -77,7 +79,7 @@ offers:
     instance: "{instance}"
     rules: >-
       ~{key_prefix}* resetchannels &{key_prefix}* -@all +@all -@admin -@dangerous +info +role +keys +sort +sort_ro
-      -move -select +select|{number}{own_commands}
+      -move -select +select|{number}{own_commands}{no_channels}
     state: "{state}"
   # A user can have a second password: redis_second_passwords.
   two_logins: false

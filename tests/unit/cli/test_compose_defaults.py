@@ -9,6 +9,7 @@ import jinja2
 import pytest
 from plays import REPOSITORY, write_files
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import sharing, spec
 from corrente.compose import accounting, reader, report, stores, translation
 from corrente.compose.model import Choices, Target
 from corrente.yaml_splice import value_at
@@ -21,10 +22,10 @@ FILES = {
 }
 
 
-def imported(folder, services, files=(), hosts=1, domain="shop.org", **choices):
+def imported(folder, services, files=(), hosts=1, domain="shop.org", users=(), **choices):
     text = "services:\n" + "".join(f"  {line}\n" for line in services)
     write_files(folder, {**FILES, **dict(files), "compose.yaml": text})
-    target = Target(folder, "app", stores.KINDS, ["app"], domain=domain, host_count=hosts)
+    target = Target(folder, "app", stores.KINDS, ["app"], domain=domain, host_count=hosts, users=dict(users))
     return translation.translate(reader.read(folder / "compose.yaml", None, {}), target, Choices(**choices))
 
 
@@ -208,7 +209,38 @@ def test_a_skipped_proxy_leaves_its_visitors_without_a_way_in(tmp_path):
 
 def test_several_hosts_do_not_multiply_a_server_in_silence(tmp_path):
     stack = imported(tmp_path, CASES["a private server"][0], hosts=3)
-    check(stack, {}, "1. rooms: Compose ran one container, and now each host runs one")
+    check(stack, {"rooms.hosts": "one_host", "web.hosts": "app"}, NOTHING)
+
+
+def test_a_shared_volume_stays_one_directory_and_an_anonymous_one_stays_apart(tmp_path):
+    both = "image: x, volumes: ['media:/media', /cache]"
+    stack = imported(tmp_path, [f"web: {{{both}, ports: ['80:81']}}", f"tasks: {{{both}, command: work}}"], hosts=3)
+    wanted = {"web.hosts": "one_host", "tasks.hosts": "one_host", "tasks.volumes.media.from": "web"}
+    check(stack, wanted)
+    apps = {each.app: spec.parse(each.app, each.entry, set(spec.KEYS) - {"routes"})[0] for each in stack.apps}
+    assert [each["from"] for each in apps["tasks"]["volumes"].values()] == ["web", "tasks"]
+    assert list(sharing.volume_problems(apps, dict.fromkeys([*apps, "volume_backup"], ["a1"]))) == []
+
+
+@pytest.mark.parametrize(("kind", "url", "option"), [("redis", "redis://{}", "channels"), ("neo4j", "bolt://{}", "graph")])
+def test_the_clients_of_two_servers_do_not_meet_in_the_platforms(tmp_path, kind, url, option):
+    services = []
+    for name in ("one", "two"):
+        services += [f"{name}: {{image: {name}, environment: {{URL: '{url.format(name + 'db')}'}}}}"]
+        services += [f"{name}db: {{image: {kind}}}"]
+    stack = imported(tmp_path, services)
+    assert [list(each.entry.get("uses", ())) for each in stack.apps] == [[kind], ["twodb"], []]
+    assert option not in stack.apps[0].entry["uses"][kind]
+    check(imported(tmp_path, services, to_platform=["twodb"]), {f"{name}.uses.{kind}.{option}": "shared" for name in ("one", "two")})
+    check(imported(tmp_path, services[:2], users={kind: ["blog"]}), {"one.uses": {"onedb": {}}}, "with blog")
+    # The entry that the import replaces is no stranger.
+    assert list(imported(tmp_path, services[:2], users={kind: ["one"]}).apps[0].entry["uses"]) == [kind]
+
+
+def test_what_compose_ran_on_purpose_is_written_as_meant(tmp_path):
+    fill = "fill: {image: x, command: [envsubst, '--only=$$NAME'], environment: {NAME: a}}"
+    stack = imported(tmp_path, [fill, "beat: {image: y, command: celery beat, deploy: {replicas: 2}}"])
+    check(stack, {"fill.command": "envsubst '--only=$NAME'", "beat.singleton": False})
 
 
 def test_builds_with_one_context_call_only_what_their_own_files_name(tmp_path):

@@ -56,7 +56,7 @@ def write(directory, **services):
         ("lists", "catalog-api.env.COUNTRY", "NO"),
         ("lists", "indexer.env.COUNTRY", "BR"),
         ("lists", "indexer.secrets", {"SMTP_PASSWORD": "hush\nsmtp"}),
-        ("lists", "indexer.uses", {"postgresql": {"database": "catalog"}, "neo4j": {}}),
+        ("lists", "indexer.uses", {"postgresql": {"database": "catalog"}, "neo4j": {"graph": "shared"}}),
     ],
 )
 def test_entries(tmp_path, file, keys, value):

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is valid in an application and gets a warning."""
+"""What is well formed in an application, and would still give a wrong result."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautio
 
 PROVIDERS = services.providers_of(catalog_with({})[0])
 OTHER = {"image": "example.org/other:1"}
+OUTSIDE = {"redis": {"url": "redis://cache.example.org"}}
+WORKER = {"command": "work"}
 
 
 def read(entries):
@@ -33,18 +35,23 @@ def said(problems):
         ({"command": "rm /tmp/*"}, "Etc/UTC", ["APP_COMMAND"]),
         ({"command": 'sh -c "serve $PORT; rm /tmp/*"'}, "Etc/UTC", []),
         ({"command": "serve '$PORT' --origins * \n  --log 'a;'\n"}, "Etc/UTC", []),
+        ({"command": "serve '--port=$PORT'"}, "Etc/UTC", []),
+        ({"command": "serve \"it's $PORT's\""}, "Etc/UTC", ["APP_COMMAND"]),
+        ({"entrypoint": ["sh", "-c"], "command": ["serve $PORT"]}, "Etc/UTC", []),
+        ({"uses": OUTSIDE}, "Etc/UTC", ["APP_EXTERNAL_TLS"]),
+        ({"uses": OUTSIDE, "accept_unsafe": ["redis"]}, "Etc/UTC", []),
         ({"schedule": "30 2 * * *"}, "Europe/Berlin", ["APP_SCHEDULE"]),
         ({"schedule": "30 2 * * *"}, "America/Sao_Paulo", []),
         ({"schedule": "30 2 * * mon"}, "Europe/Berlin", []),
         ({"schedule": "30 * * * *"}, "Europe/Berlin", []),
         ({"schedule": "30 2 * * *", "time_zone": "Europe/Berlin"}, "Etc/UTC", ["APP_SCHEDULE"]),
         ({"schedule": "30 2 * * *", "time_zone": "Etc/UTC"}, "Europe/Berlin", []),
-        ({"schedule": "0 9 * * *", "env": {"TZ": "America/Sao_Paulo"}}, "Etc/UTC", ["APP_SCHEDULE"]),
-        ({"schedule": "0 9 * * *", "env": {"TZ": ":Europe/London"}}, "Etc/UTC", ["APP_SCHEDULE"]),
+        ({"schedule": "0 9 * * *", "env": {"TZ": "America/Sao_Paulo"}}, "Etc/UTC", ["APP_TIME_ZONE"]),
+        ({"schedule": "0 9 * * *", "env": {"TZ": ":Europe/London"}}, "Etc/UTC", ["APP_TIME_ZONE"]),
         ({"schedule": "0 9 * * *", "env": {"TZ": "America/Sao_Paulo"}, "time_zone": "Etc/UTC"}, "Etc/UTC", []),
         ({"schedule": "0 9 * * *", "env": {"TZ": "UTC"}}, "Etc/UTC", []),
         ({"schedule": "0 * * * *", "env": {"TZ": "America/Sao_Paulo"}}, "Etc/UTC", []),
-        ({"schedule": "0 * * * *", "env": {"TZ": "Asia/Kolkata"}}, "Etc/UTC", ["APP_SCHEDULE"]),
+        ({"schedule": "0 * * * *", "env": {"TZ": "Asia/Kolkata"}}, "Etc/UTC", ["APP_TIME_ZONE"]),
     ],
 )
 def test_commands_and_schedules(keys, zone, codes):
@@ -56,7 +63,9 @@ def test_commands_and_schedules(keys, zone, codes):
 @pytest.mark.parametrize(
     ("first", "second", "separate", "expected"),
     [
-        ({"key_prefix": "alpha:"}, {}, False, ["APP_KEYS_SHARED beta"]),
+        ({"key_prefix": "alpha:"}, {}, False, ["APP_KEYS_SHARED alpha", "APP_KEYS_SHARED beta"]),
+        ({"key_prefix": "alpha:"}, {"key_prefix": "beta:"}, False, []),
+        ({}, {"database": "shared"}, False, ["APP_KEYS_SHARED alpha"]),
         ({"database": "shared"}, {}, False, ["APP_KEYS_SHARED beta"]),
         ({"database": "shared"}, {"database": 0}, False, []),
         ({"instance": "cache"}, {}, False, []),
@@ -71,9 +80,65 @@ def test_applications_share_keys_only_if_they_say_so(first, second, separate, ex
     assert said(sharing.database_problems(apps, PROVIDERS, lambda _service: separate)) == expected
 
 
-def test_a_worker_of_the_same_image_is_told_that_it_has_other_keys():
-    apps = read({"web": {"uses": ["redis"]}, "tasks": {"uses": ["redis"]}})
-    assert said(sharing.database_problems(apps, PROVIDERS, lambda _service: True)) == ["APP_KEYS_APART tasks"]
+@pytest.mark.parametrize(
+    ("first", "second", "is_refused"),
+    [
+        ({}, WORKER, True),
+        ({"port": 80}, {}, True),
+        ({}, {**WORKER, **OTHER}, False),
+        # Two sites of one image, and two database servers.
+        ({"port": 80}, {"port": 80}, False),
+        ({"stateful": True}, {"stateful": True, **WORKER}, False),
+        ({"image": None, "build": "."}, {"image": None, "build": "tools", **WORKER}, False),
+        ({"image": None, "build": "."}, {"image": None, "build": "./", **WORKER}, True),
+    ],
+)
+def test_only_two_programs_of_the_same_code_must_say_that_their_data_are_apart(first, second, is_refused):
+    data = {"uses": ["redis"], "volumes": {"data": "/data"}}
+    apps = read({"web": {**data, **first}, "tasks": {**data, **second}})
+    found = [*sharing.database_problems(apps, PROVIDERS, lambda _service: True)]
+    found += sharing.volume_problems(apps, dict.fromkeys([*apps, "volume_backup"], ["a1"]))
+    assert said(found) == ["APP_KEYS_APART tasks", "APP_VOLUME_APART tasks"] * is_refused
+
+
+def redis(**options):
+    return {"uses": {"redis": options}}
+
+
+def neo4j(**options):
+    return {"uses": {"neo4j": options}}
+
+
+TRACKER = {"uses": {"neo4j": {}, "mongodb": {"database": "tracker"}}}
+
+
+@pytest.mark.parametrize(
+    ("entries", "refused"),
+    [
+        ([redis()], ""),
+        ([redis(), redis()], "ab"),
+        ([redis(), redis(database="a")], ""),
+        ([redis(), redis(database="a"), redis()], "ac"),
+        ([redis(), redis(channels="shared")], "a"),
+        ([redis(), redis(database="a", channels="shared"), redis(channels="shared")], ""),
+        ([redis(), redis(channels="none")], ""),
+        ([redis(), redis(instance="cache")], ""),
+        ([redis(instance="both"), redis(instance="cache")], "ab"),
+        ([redis(key_prefix="a:"), redis(key_prefix="b:")], ""),
+        ([redis(key_prefix="a"), redis(key_prefix="ab")], "ab"),
+        ([neo4j()], ""),
+        ([neo4j(), neo4j()], "ab"),
+        ([neo4j(graph="shared"), neo4j()], "b"),
+        ([neo4j(graph="shared"), neo4j(graph="shared")], ""),
+        ([neo4j(), {**neo4j(), "extends": "a"}, {**neo4j(), "extends": "b"}], ""),
+        ([neo4j(), {**neo4j(), "extends": "a"}, neo4j()], "ac"),
+        ([TRACKER, TRACKER], ""),
+        ([TRACKER, {"uses": ["neo4j", "mongodb"]}], "ab"),
+    ],
+)
+def test_applications_share_channels_or_a_graph_only_if_they_say_so(entries, refused):
+    found = sharing.common_problems(read(dict(zip("abc", entries, strict=False))), PROVIDERS, lambda _service: True)
+    assert "".join(problem.app for problem in found) == refused
 
 
 @pytest.mark.parametrize(
@@ -89,7 +154,7 @@ def test_a_worker_of_the_same_image_is_told_that_it_has_other_keys():
     ],
 )
 def test_volumes(volume, hosts, expected):
-    apps = read({"shop": {"volumes": {"uploads": "/up"}}, "tasks": {"volumes": {"uploads": volume}}})
+    apps = read({"shop": {"volumes": {"uploads": "/up"}}, "tasks": {**WORKER, "volumes": {"uploads": volume}}})
     assert said(sharing.volume_problems(apps, {"shop": ["a1"], "tasks": hosts, "volume_backup": hosts})) == expected
 
 

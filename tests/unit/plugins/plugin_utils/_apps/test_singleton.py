@@ -1,14 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The key `singleton`: what it implies, what contradicts it, and which commands need it."""
 
-import datetime
-
 import pytest
 import yaml
 from applications import BASE, DOMAIN, catalog_with
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, spec
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import compose, sharing, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import ImageConfig
 
 IN_CLUSTER = {"hosts": None, "kubernetes": "prod"}
@@ -40,7 +37,7 @@ def test_what_contradicts_it_is_refused(keys, refused):
 
 
 @pytest.mark.parametrize(
-    ("keys", "is_warned"),
+    ("keys", "is_refused"),
     [
         ({"command": BEAT}, True),
         ({"command": ["sh", "-c", "celery -A shop worker -B"]}, True),
@@ -48,6 +45,7 @@ def test_what_contradicts_it_is_refused(keys, refused):
         ({"command": "php artisan schedule:work", "strategy": "stop_first"}, True),
         ({"command": BEAT, **IN_CLUSTER}, True),
         ({"command": BEAT, "singleton": True}, False),
+        ({"command": BEAT, "singleton": False}, False),
         ({"command": BEAT, "stateful": True}, False),
         ({"command": "php artisan schedule:run", "schedule": "* * * * *"}, False),
         ({"command": "celery -A heartbeat worker"}, False),
@@ -56,10 +54,18 @@ def test_what_contradicts_it_is_refused(keys, refused):
     ],
     ids=str,
 )
-def test_a_known_scheduler_without_it_gets_a_warning(keys, is_warned):
-    given = {**BASE, **keys}
-    found = cautions(spec.parse("a", given)[0], given, "Etc/UTC", datetime.date(2026, 1, 1))
-    assert [problem.code for problem in found] == ["APP_SINGLETON"] * is_warned
+def test_a_known_scheduler_without_it_is_refused(keys, is_refused):
+    found = sharing.scheduler_problems({"a": spec.parse("a", {**BASE, **keys})[0]}, {"a": ["a1", "a2"]})
+    assert [problem.code for problem in found] == ["APP_SINGLETON"] * is_refused
+
+
+@pytest.mark.parametrize(
+    ("keys", "count"),
+    [({}, 1), ({"strategy": "stop_first"}, 0), ({"strategy": "stop_first", "replicas": 2}, 1)],
+)
+def test_on_one_host_a_scheduler_is_refused_only_if_two_can_run(keys, count):
+    app = spec.parse("a", {**BASE, "command": BEAT, **keys})[0]
+    assert len(list(sharing.scheduler_problems({"a": app}, {"a": ["a1"]}))) == count
 
 
 def test_each_host_of_the_group_has_a_member_and_none_has_two_releases():

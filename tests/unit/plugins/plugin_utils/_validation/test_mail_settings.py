@@ -24,8 +24,8 @@ USUAL = {"host": "mail.example.org", "port": 587, "security": "starttls", "usern
         ({"password": "canary-ç"}, True, ["password"]),
     ],
 )
-def test_a_setting_that_loses_mail_is_a_warning(changes, has_alertmanager, named):
+def test_a_setting_that_loses_mail_is_refused(changes, has_alertmanager, named):
     findings, values = Findings(), {PREFIX + name: value for name, value in (USUAL | changes).items()}
     check_mail(findings, {"ops1": values}, has_alertmanager)
-    assert [(each.level, each.variable) for each in findings.sorted()] == [("warning", PREFIX + name) for name in named]
+    assert [(each.level, each.variable) for each in findings.sorted()] == [("error", PREFIX + name) for name in named]
     assert "canary" not in str(findings.sorted())

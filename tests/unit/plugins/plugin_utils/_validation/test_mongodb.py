@@ -37,7 +37,7 @@ APART = ["data1", "data2", "data3", "app1", "app2", "edge1", "edge2", "ops1"]
         (FIVE, {}, {}, [], ""),
         (["data1"], {}, {}, ["MONGODB_TOO_FEW_MEMBERS"], "has 1 member"),
         (["data1", "data2"], {}, {}, ["MONGODB_TOO_FEW_MEMBERS"], "3 or more members"),
-        (["data1", "data2", "data3", "data4"], {}, {}, ["MONGODB_EVEN", "MONGODB_ZONE_LOSS"], "4 survive no more losses than 3"),
+        (["data1", "data2", "data3", "data4"], {}, {}, ["MONGODB_ZONE_LOSS", "MONGODB_EVEN"], "4 survive no more losses than 3"),
         (["data1", "data2", "data3", "data4"], {}, {"data4": {"mongodb_votes": 0}}, [], ""),
         (["data1", "data4", "data3"], {}, {}, ["MONGODB_ZONE_LOSS"], "data1 and data4, 2 of 3 votes"),
         (["data1", "data2", "data3"], {}, {"data3": {"mongodb_votes": 0}}, ["MONGODB_TOO_FEW_MEMBERS"], "data1 and data2"),
