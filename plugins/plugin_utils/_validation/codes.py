@@ -94,6 +94,8 @@ CODES: dict[str, Code] = {
     **_tier_codes("HOSTS", ("edge", "api", "worker", "scheduler")),
     **_tier_codes("NODES", ("minio", "redis", "neo4j")),
     **_tier_codes("MEMBERS", ("mongodb", "postgresql")),
+    # Its nodes are fixed at the first start, and four of them cannot be spread evenly over three zones.
+    "MINIO_ZONE_LOSS": Code(WARNING, False, "The cluster minio does not survive the loss of a zone."),
     "MINIO_DRIVES_UNEVEN": Code(ERROR, False, "MinIO nodes do not have the same drives."),
     "MINIO_ERASURE_SET": Code(ERROR, False, "MinIO's drives cannot be divided into erasure sets of 4 to 16 drives."),
     "MINIO_PARITY": Code(ERROR, False, "The parity does not fit the erasure set."),

@@ -23,8 +23,8 @@ def check_risks(findings: Findings, hosts: Hosts, tiers: Tiers) -> None:
     names = sorted({str(item) for values in hosts.values() for item in risks_of(values)})
     acceptable = [code for code, entry in CODES.items() if entry.acceptable]
     for name, tier in tiers.items():
-        own = [too_few_code(name, tier.noun), zone_loss_code(name)] if tier.minimum > 1 else []
-        acceptable += [code for code in own if code not in acceptable]
+        if tier.minimum > 1:
+            acceptable += [code for code in (too_few_code(name, tier.noun), zone_loss_code(name)) if code not in CODES]
     for name in names:
         if name in acceptable:
             continue

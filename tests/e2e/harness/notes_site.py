@@ -74,7 +74,7 @@ class Notes(Installed):
         self.machine.commit(self.directory)
         return version
 
-    def init(self, **answers):
+    def init(self, knows_channels=True, **answers):
         """The only answer that a user would not give is where the lab has its images."""
         self.commit()
         answers["init_sources"] = user_project.sources(*SERVICES)
@@ -82,7 +82,11 @@ class Notes(Installed):
         where = (f"--hosts=operator@{self.site.address}", f"--domain={user_project.DOMAIN}")
         self.corrente("init", *where, f"--services={','.join(SERVICES)}", f"--answers={self.machine.home}/answers.yml")
         apps = self.project.inventory() / "group_vars/all/apps.yml"
-        apps.write_text(apps.read_text() + ENTRIES + textwrap.indent(yaml.safe_dump({"other": self.counter()}), "  "))
+        entries, other = ENTRIES, self.counter()
+        if knows_channels:
+            entries = entries.replace("redis: {database: web}", "redis: {database: web, channels: shared}")
+            other["uses"]["redis"] = {"channels": "none"}
+        apps.write_text(apps.read_text() + entries + textwrap.indent(yaml.safe_dump({"other": other}), "  "))
         self.machine.commit(self.directory)
 
     def counter(self):
@@ -91,7 +95,7 @@ class Notes(Installed):
         write_files(self.directory, {"other/Dockerfile": dockerfile, "other/counter.py": notes_program.COUNTER})
         entry = {"build": "other", "hosts": "app", "port": 8000, "routes": ["/other/"], "stop_seconds": 1}
         urls = {"DATABASE_URL": "${postgresql.url}", "REDIS_URL": "${redis.url}"}
-        return {**entry, "uses": ["postgresql", "redis"], "env": urls}
+        return {**entry, "uses": {"postgresql": {}, "redis": {}}, "env": urls}
 
     def count(self, _number):
         return self.site.visit("/other/")

@@ -34,7 +34,7 @@ PING = ["-c", "import os, redis; redis.Redis.from_url(os.environ['REDIS_URL']).s
 def apps(worker: t.Any = lab.SMALL) -> dict[str, t.Any]:
     small = {"kubernetes": lab.SMALL, "replicas": 1}
     tasks = {**small, "image": app_images.reference("tasks:1"), "uses": {"redis": {"database": "shared"}}, "env": {"REDIS_URL": "${redis.url}"}}
-    uses = {"mongodb": {}, "redis": {}, "s3": {}}
+    uses = {"mongodb": {}, "redis": {"channels": "none"}, "s3": {}}
     return {
         "notes": {**small, "image": app_images.reference("notes:1"), "port": 8000, "health": "/health", "routes": ["/notes"], "uses": uses, "env": ENV},
         "tasks": {**tasks, "command": "serve", "port": 8000, "routes": ["/tasks"]},

@@ -40,7 +40,8 @@ def images():
 def counter():
     app_images.push("visits:1", "visits:2")
     app = {"image": app_images.reference("visits:1"), "kubernetes": lab.SMALL, "replicas": 2, "secrets": {"TOKEN": "s3cret-Zq81"}}
-    lab.succeeded(lab.deploy("verbs", {"counter": {**app, "entrypoint": ["python", "-c", COUNTS]}}))
+    app.update(entrypoint=["python", "-c", COUNTS], writable=["/data"])
+    lab.succeeded(lab.deploy("verbs", {"counter": app}))
     shutil.rmtree(PROJECT, ignore_errors=True)
     (PROJECT / "inventories").mkdir(parents=True)
     for name, target in {"inventories/lab": lab.INVENTORY, "ansible.cfg": support.REPO / "ansible.cfg", "tools": support.REPO / "tools"}.items():

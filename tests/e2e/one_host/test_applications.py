@@ -48,7 +48,7 @@ APPS = """
       - {host: "www.{{ platform_domain }}", redirect: "{{ platform_domain }}"}
     logins: {ana: "a pass:word é"}
     tcp_ports: {2222: 7000}
-    uses: {redis: {}, texts: {}}
+    uses: {redis: {channels: none}, texts: {}}
     secrets: {QUEUE_URL: "${redis.url}"}
     env: {CONVERTER_URL: "${texts.url}"}
     files:

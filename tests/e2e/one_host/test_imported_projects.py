@@ -83,6 +83,8 @@ PROJECTS = {
         "neo4j",
     ),
 }
+# The site already uses these services, so the import would leave the projects their own servers.
+SHARED_SERVERS = {"django": ["--to-platform=queue"], "fastapi": ["--to-platform=graph"]}
 each_project = pytest.mark.parametrize(
     "name", [pytest.param(name, marks=[pytest.mark.rare] * (name != "django")) for name in PROJECTS]
 )
@@ -179,8 +181,10 @@ def imported(notes, request):
                 lambda variables, sources=sources: variables["registry_sources"].update(sources),
             )
             notes.corrente("add", service, "other")
+        if service == "neo4j":
+            notes.edit(lambda apps: apps["other"]["uses"].update(neo4j={"graph": "shared"}))
         copy(name, notes.directory / name)
-        notes.corrente("import", "compose", f"{name}/compose.yaml")
+        notes.corrente("import", "compose", f"{name}/compose.yaml", *SHARED_SERVERS.get(name, ()))
         shown[name] = (notes.project.inventory() / f"import-{name}-compose.md").read_text()
         print(shown[name])
         follow(shown[name], notes)

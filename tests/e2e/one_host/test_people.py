@@ -39,7 +39,7 @@ print([answers.readline() for line in lines][-1])
 
 def add_private_application(apps):
     apps["private"] = {key: apps["other"][key] for key in ("build", "hosts", "port", "stop_seconds")}
-    apps["other"]["uses"] = [*apps["other"]["uses"], "private"]
+    apps["other"]["uses"]["private"] = {}
 
 
 def prepare(notes):

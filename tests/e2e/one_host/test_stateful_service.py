@@ -19,7 +19,7 @@ MISTAKE = "DELETE FROM orders WHERE id = 7; UPDATE orders SET item = 'new';"
 
 def prepare(notes):
     recipes.add_mariadb(notes)
-    notes.edit(lambda apps: apps["other"]["uses"].append("mariadb"))
+    notes.edit(lambda apps: apps["other"]["uses"].update(mariadb={}))
     notes.site.write(token={"vault_token": TOKEN})
 
 

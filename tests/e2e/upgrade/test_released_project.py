@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A project that a release's `init` wrote and deployed works with this checkout, and none of its files is edited."""
+"""A project that a release's `init` wrote and deployed works with this checkout, with no edit but a printed line."""
 
 import sys
 
@@ -20,7 +20,7 @@ OLD_PROGRAMS = "/usr/local/lib/platform/platform_* /usr/local/lib/platform-certi
 REDIS = "import os, redis; keys = redis.Redis.from_url(os.environ['REDIS_URL']); "
 
 
-def test_a_project_of_4380a3c6_works_unchanged():
+def test_a_project_of_4380a3c6_keeps_its_data_with_the_printed_line():
     with user_project.project("upgrade-project", 1, names=HOSTS) as project:
         machine, (address,) = project.machine, project.addresses
         current, machine.collections = machine.collections, released.check_out("4380a3c6") / ".ansible/collections"
@@ -33,9 +33,11 @@ def test_a_project_of_4380a3c6_works_unchanged():
         assert site.run_in("shop", "sh", "-c", "echo two > /app/themes/own; echo three > /var/lib/shop/own")[0] == 0
 
         machine.collections = current
-        shown = project.play().text
-        print(shown)
-        assert "WARNING APP_KEYS_SHARED" in shown
+        code, shown = machine.run("ansible-playbook", "site.yml", "-i", "inventories/prod", timeout=user_project.SECONDS)
+        assert code != 0 and "set uses.redis.database to shared" in shown, shown
+        said = {name: {**entry, "uses": {"redis": {"database": "shared"}}} for name, entry in APPS.items()}
+        project.edit("group_vars/all/apps.yml", lambda content: content["platform_apps"].update(said))
+        project.play()
         assert [site.python(name, REDIS + "print(keys.get('job').decode())") for name in APPS] == ["one", "one"]
         assert site.run_in("shop", "sh", "-c", "cat /app/themes/* /var/lib/shop/*") == (0, "two\nthree")
         assert project.ask(address, "/get")[0] == 200

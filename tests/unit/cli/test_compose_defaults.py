@@ -222,16 +222,23 @@ def test_a_shared_volume_stays_one_directory_and_an_anonymous_one_stays_apart(tm
     assert list(sharing.volume_problems(apps, dict.fromkeys([*apps, "volume_backup"], ["a1"]))) == []
 
 
-@pytest.mark.parametrize(("kind", "url", "option"), [("redis", "redis://{}", "channels"), ("neo4j", "bolt://{}", "graph")])
-def test_the_clients_of_two_servers_do_not_meet_in_the_platforms(tmp_path, kind, url, option):
+@pytest.mark.parametrize(
+    ("kind", "variables", "option"),
+    [
+        ("redis", "URL: 'redis://{}'", "channels"),
+        ("neo4j", "NEO4J_URI: 'bolt://{}', NEO4J_USER: neo4j, NEO4J_PASSWORD: hush-graph", "graph"),
+    ],
+)
+def test_the_clients_of_two_servers_do_not_meet_in_the_platforms(tmp_path, kind, variables, option):
     services = []
     for name in ("one", "two"):
-        services += [f"{name}: {{image: {name}, environment: {{URL: '{url.format(name + 'db')}'}}}}"]
+        services += [f"{name}: {{image: {name}, environment: {{{variables.format(name + 'db')}}}}}"]
         services += [f"{name}db: {{image: {kind}}}"]
     stack = imported(tmp_path, services)
     assert [list(each.entry.get("uses", ())) for each in stack.apps] == [[kind], ["twodb"], []]
     assert option not in stack.apps[0].entry["uses"][kind]
-    check(imported(tmp_path, services, to_platform=["twodb"]), {f"{name}.uses.{kind}.{option}": "shared" for name in ("one", "two")})
+    both = {f"{name}.uses.{kind}.{option}": "shared" for name in ("one", "two")}
+    check(imported(tmp_path, services, to_platform=["twodb"]), both)
     check(imported(tmp_path, services[:2], users={kind: ["blog"]}), {"one.uses": {"onedb": {}}}, "with blog")
     # The entry that the import replaces is no stranger.
     assert list(imported(tmp_path, services[:2], users={kind: ["one"]}).apps[0].entry["uses"]) == [kind]

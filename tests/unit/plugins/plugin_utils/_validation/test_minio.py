@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import ERROR
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import WARNING
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.minio import erasure, erasure_set_size
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import report
 from ansible_collections.novacorrente.platform.tests.unit.plugins.plugin_utils._validation.platforms import check_mistake, judge, only, platform, shrink
@@ -61,7 +61,7 @@ def test_a_zone_that_minio_cannot_lose_is_named_with_the_reason() -> None:
     hosts, groups = platform()
     groups["minio"] = ["data1", "data2", "data3", "data4"]
     finding = only(judge({name: values for name, values in hosts.items() if name not in ("data5", "data6")}, groups), "MINIO_ZONE_LOSS")
-    assert finding.level == ERROR
+    assert finding.level == WARNING
     assert "zone a" in finding.message and "data1 and data4, 4 of 8 drives" in finding.message and "writes need 5" in finding.message
 
 
