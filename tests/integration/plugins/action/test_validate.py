@@ -39,12 +39,14 @@ def test_the_production_example_runs_as_applications_with_one_risk(complete, tmp
     assert code == 0 and found(output) == {"NEO4J_SINGLE"}, output
 
 
-def test_a_group_postgresql_of_the_users_own_is_left_alone(complete: Inventory, tmp_path: pathlib.Path) -> None:
+def test_a_group_postgresql_of_the_users_own_is_left_alone_once_that_is_said(complete: Inventory, tmp_path: pathlib.Path) -> None:
     inventory = complete.copy(tmp_path, "staging")
     (inventory.path / "own.yml").write_text("postgresql:\n  hosts:\n    db1: {ansible_host: 192.0.2.200}\n")
     (inventory.path / "group_vars/all/own.yml").write_text("postgresql_version: 15\n")
     code, output = inventory.validate()
-    assert code == 0 and found(output) & {"GROUP_UNUSED", "VARIABLE_UNKNOWN"} == {"GROUP_UNUSED"}, output
+    assert code != 0 and found(output) & {"GROUP_UNUSED", "VARIABLE_UNKNOWN"} == {"GROUP_UNUSED"}, output
+    code, output = inventory.validate(platform_postgresql=False)
+    assert code == 0, output
 
 
 def test_an_existing_vault_is_never_overwritten(complete: Inventory) -> None:
