@@ -53,7 +53,7 @@ def maintenance_command(project: Project, app: str, action: str) -> None:
         entries.unset(app, ["maintenance"])
     # Also if the file has it already: the run that wrote it may have failed.
     # The page is for incidents, and must not wait for a decision that validation asks for.
-    changes.apply(project, entries, app, **({"__validate_as_deployed": True} if action == "on" else {}))
+    changes.apply(project, entries, app, __validate_as_deployed=action == "on")
     if action == "off":
         click.echo(f"Visitors reach {app} again.")
         return

@@ -330,7 +330,7 @@ def check_processor(architecture: str, flags: t.Container[str], tiers: t.Contain
 
 
 def check_kernel_release(running: str, installed: str, mongodb_version: str, signature: str = "") -> list[Finding]:
-    """``installed`` is a newer kernel, if there is one. The risk can be accepted, because the image may not be of that version."""
+    """``installed`` is a newer kernel, if there is one. The image may be of another version of MongoDB."""
     if kernels.breaks_mongodb(running, mongodb_version, signature):
         release, message = running, f"The kernel is {running}."
         fix = "Boot an accepted kernel. Or use MongoDB 7.0, if it has no data yet: docs/reference/versions.md."

@@ -33,7 +33,8 @@ def test_a_project_of_4380a3c6_keeps_its_data_with_the_printed_line():
         assert site.run_in("shop", "sh", "-c", "echo two > /app/themes/own; echo three > /var/lib/shop/own")[0] == 0
 
         machine.collections = current
-        code, shown = machine.run("ansible-playbook", "site.yml", "-i", "inventories/prod", timeout=user_project.SECONDS)
+        deployment = "ansible-playbook", "site.yml", "-i", "inventories/prod"
+        code, shown = machine.run(*deployment, timeout=user_project.SECONDS)
         assert code != 0 and "set uses.redis.database to shared" in shown, shown
         said = {name: {**entry, "uses": {"redis": {"database": "shared"}}} for name, entry in APPS.items()}
         project.edit("group_vars/all/apps.yml", lambda content: content["platform_apps"].update(said))

@@ -1,20 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An import keeps what Compose did: its ways in, its single containers, and its databases."""
 
+import datetime
 import json
 import random
 import re
 
 import jinja2
 import pytest
+from applications import catalog_with
 from plays import REPOSITORY, write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import sharing, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.services import providers_of
 from corrente.compose import accounting, reader, report, stores, translation
 from corrente.compose.model import Choices, Target
 from corrente.yaml_splice import value_at
 
 DOMAIN = "{{ platform_domain }}"
+PROVIDERS = providers_of(catalog_with({})[0])
+PROJECTS = sorted(REPOSITORY.glob("tests/[se]*/**/compose*/*/compose.yaml"))
 NOTHING = "has found nothing"
 FILES = {
     "Dockerfile": "FROM python\nCOPY . .",
@@ -311,3 +317,21 @@ def test_five_notes_are_shown_with_the_ways_in_first_and_the_report_has_the_rest
     assert "The report has 3 more." in shown
     items = accounting.account(reader.read(tmp_path / "compose.yaml", None, {}), stack)
     assert "8. a5: Not translated: key_5." in report.for_file(stack, items, "compose.yaml")
+
+
+@pytest.mark.parametrize("hosts", [["a1"], ["a1", "a2", "a3"]], ids=len)
+@pytest.mark.parametrize("file", PROJECTS, ids=lambda file: file.parent.name)
+def test_no_import_leaves_open_what_its_applications_share_or_run_twice(file, hosts):
+    target = Target(file.parent, "app", stores.KINDS, ["app", *stores.KINDS], host_count=len(hosts))
+    stack = translation.translate(reader.read(file, None, {}), target, Choices())
+    apps, placed = {}, {"volume_backup": hosts}
+    for each in stack.apps:
+        apps[each.app] = app = spec.parse(each.app, each.entry, set(spec.KEYS) - {"routes", "image"})[0]
+        app["image"] = each.entry.get("image")
+        placed[each.app] = hosts[:1] if app["stateful"] or app["hosts"] == target.one_host else hosts
+    found = [*sharing.volume_problems(apps, placed), *sharing.scheduler_problems(apps, placed)]
+    for check_uses in (sharing.database_problems, sharing.common_problems):
+        found += check_uses(apps, PROVIDERS, lambda _service: True)
+    for each in stack.apps:
+        found += cautions(apps[each.app], each.entry, "Etc/UTC", datetime.date(2026, 1, 1))
+    assert apps and [str(problem) for problem in found] == []

@@ -21,7 +21,8 @@ SITE = {"image": reference("shop"), "hosts": "app", "port": 80, "routes": ["/"],
 OTHER = {**SITE, "image": reference("blog"), "routes": ["/blog"]}
 ACCEPTABLE = [name for name, code in CODES.items() if code.is_decision and code.acceptable]
 # Redis restarts when an account's rules change. These are those of 8ef605b1.
-RULES = "~* resetchannels &* -@all +@all -@admin -@dangerous +info +role +keys +sort +sort_ro -move -select +select|7 -copy +flushdb"
+RULES = "~* resetchannels &* -@all +@all -@admin -@dangerous +info +role +keys +sort +sort_ro"
+RULES += " -move -select +select|7 -copy +flushdb"
 
 
 def validation(path, **more):
