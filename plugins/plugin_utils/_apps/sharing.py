@@ -161,7 +161,7 @@ def uses_by_server(apps: Apps, providers: services.Providers, separate: Separate
 
 def databases_of(app: App, providers: services.Providers, separate: Separate) -> set[str]:
     """Returns the databases that its entry leads to, in all services."""
-    found = set()
+    found: set[str] = set()
     for provider, options in pinned(app, providers, separate):
         if (provider["offers"]["data"] or {}).get("noun") == "database":
             found.update(item["what"] for item in in_service(provider, options))

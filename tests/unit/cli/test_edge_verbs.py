@@ -135,3 +135,4 @@ def test_maintenance_prints_the_token_only_when_asked(inventory, words, status, 
     assert (done.exit_code, apply.call_count) == (status, len(edits))
     assert [call[0] for call in entries().method_calls] == edits
     assert ("token=" in done.output) == words.endswith("link")
+    assert all(call.kwargs["__validate_as_deployed"] == words.endswith("on") for call in apply.call_args_list)
