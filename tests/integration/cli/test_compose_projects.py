@@ -44,6 +44,26 @@ def test_the_dockerfile_tells_and_the_first_build_has_to_check(tmp_path):
     assert yaml.safe_load((inventory / ".unchecked-mounts.json").read_text())["agenda"][0]["path"] == "/srv/agenda"
 
 
+def test_on_three_hosts_a_shared_volume_gets_one_and_a_second_project_keeps_its_redis(tmp_path):
+    machine, clients = Machine(tmp_path), {"image": "shop:1", "environment": {"REDIS_URL": "redis://queue"}}
+    both, queue = {**clients, "volumes": ["media:/media"]}, {"image": "redis"}
+    shop = {"web": {**both, "ports": ["80:8000"]}, "tasks": {**both, "command": "work"}, "queue": queue}
+    files = {"compose.yaml": {"services": shop}, "blog.yaml": {"services": {"blog": clients, "queue": queue}}}
+    write_files(machine.project, files)
+    answers = {"hosts": "192.0.2.5,192.0.2.6,192.0.2.7", "domain": "shop.example.org", "lock_images": False}
+    answers.update(operations_networks="192.0.2.99", backup_url="")
+    write_files(tmp_path, {"bin/ssh": "#!/bin/sh\nexit 255\n", "answers.yml": answers})
+    machine.succeed(CORRENTE, "init", f"--answers={tmp_path}/answers.yml", "--compose=compose.yaml")
+    machine.succeed(CORRENTE, "import", "compose", "blog.yaml")
+    inventory = machine.project / "inventories/prod"
+    groups = yaml.safe_load((inventory / "hosts.yml").read_text())["all"]["children"]
+    apps = yaml.safe_load((inventory / "group_vars/all/apps.yml").read_text())["platform_apps"]
+    assert list(groups[apps["web"]["hosts"]]["hosts"]) == ["node1"] and apps["tasks"]["hosts"] == apps["web"]["hosts"]
+    assert (list(apps["web"]["uses"]), list(apps["blog"]["uses"])) == (["redis"], ["queue"])
+    shown = machine.run(CORRENTE, "playbook", "validate", "-e", "validate_online=false")[1]
+    assert "Validation: " in shown and " APP_" not in shown, shown
+
+
 def test_apoc_is_turned_on_in_the_inventory(tmp_path):
     machine, cases = Machine(tmp_path), REPOSITORY / "tests/standins/compose_cases"
     shutil.copytree(cases / "neo4j-plugins-dropped", machine.project, dirs_exist_ok=True)
