@@ -8,7 +8,7 @@ breaking_changes:
     part of ``APP_SCHEDULE``, in the application's entry. ``GROUP_UNUSED`` and ``HOST_KEYS_UNCHECKED`` need their
     variable set to true or false.
   - validation - fix these, or add them to ``platform_accept_risks`` - ``VARIABLE_SIMILAR``, ``VARIABLE_PASTED``,
-    ``PRESET_NO_MATCH``, ``SETTING_SUPERSEDED``, ``OPERATIONS_NETWORKS_EMPTY``, ``REDIS_SEARCH``,
+    ``PRESET_NO_MATCH``, ``OPERATIONS_NETWORKS_EMPTY``, ``REDIS_SEARCH``,
     ``MONGODB_SLOW_VOTER``, ``APP_OUTSIDE``, ``APP_COMMAND``, ``KUBERNETES_PLAIN_HTTP``, ``KUBERNETES_PUBLIC_SERVICE``,
     ``MAIL_SETTINGS``, ``SECRET_PLAIN``, ``SECRET_MISPLACED``, ``KERNEL_BREAKS_MONGODB``, and each ``*_ZONE_LOSS``
     except MinIO's.

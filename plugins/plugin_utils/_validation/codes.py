@@ -82,7 +82,8 @@ CODES: dict[str, Code] = {
     "VIP_IN_USE": Code(ERROR, True, "Another machine answers at the new virtual address."),
     "VIP_NOT_DELIVERED": Code(ERROR, True, "The network does not let an edge host hold the new virtual address."),
     "SITE_ADDRESS_CLOSED": Code(ERROR, True, "An edge host's own address would be closed while visitors may use it."),
-    "SETTING_SUPERSEDED": _decision(True, "A setting for one host is in the way on three or more."),
+    # A runbook gives these settings while hosts are down.
+    "SETTING_SUPERSEDED": Code(WARNING, False, "A setting for one host is in the way on three or more."),
     "NETWORK_INVALID": Code(ERROR, False, "A network is not in CIDR form."),
     "NETWORK_OVERLAP": Code(ERROR, True, "The containers' address pool overlaps with addresses in use."),
     "OPERATIONS_NETWORKS_EMPTY": _decision(True, "No network of operators is given, and the controller does not use the SSH tunnel."),

@@ -239,7 +239,7 @@ class Validation:
             check_protections(findings, stated, task_vars.get("inventory_dir") or "")
             zones = {host: str(values.get("platform_zone", "")) for host, values in hosts.items()}
             three = lock_hosts.chosen(managed, groups.get("ops", ()), "", lambda host: zones.get(host, ""))
-            check_superseded(findings, raw[managed[0]], three)
+            check_superseded(findings, raw[managed[0]], catalog, three)
 
         # Late, since `corrente` asks the registries meanwhile.
         if inventory.applications() or misfits:

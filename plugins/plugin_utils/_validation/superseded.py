@@ -10,25 +10,38 @@ import typing as t
 
 from .._base import lock_hosts
 from .._base.one_host_settings import Settings, first_edge_addresses, listed
+from .._catalog.catalog import Catalog
 from .findings import Findings
+from .risks import few_member_codes
 from .wording import listing, show
 
 
-def check_superseded(findings: Findings, stated: Settings, three: t.Sequence[str]) -> None:
-    """``stated`` has the inventory's variables, unrendered. ``three`` are the hosts that would keep the lock."""
+def check_superseded(findings: Findings, stated: Settings, catalog: Catalog, three: t.Sequence[str]) -> None:
+    """``stated`` has the inventory's variables, unrendered. ``three`` are the hosts that would keep the lock.
+
+    It runs after the checks of the clusters, whose findings show which risks are still taken.
+    """
     if len(three) < lock_hosts.COUNT:
         return
 
-    def refuse(variable: str, message: str, fix: str) -> None:
+    def warn(variable: str, message: str, fix: str) -> None:
         findings.add("SETTING_SUPERSEDED", message, variable=variable, value=show(stated[variable]), fix=fix)
 
     if 0 < len(listed(stated, "platform_state_hosts")) < lock_hosts.COUNT:
         fix = f"Set platform_state_hosts: [{', '.join(three)}]."
         if stated.get("platform_derive_settings") is True:
             fix = "Remove platform_state_hosts."
-        refuse("platform_state_hosts", "While a host with a copy of the CA is off, nobody can deploy or roll back.", fix)
+        warn("platform_state_hosts", "While a host with a copy of the CA is off, nobody can deploy or roll back.", fix)
     if stated.get("rollout_keeper"):
         message = "One host keeps the lock. While it is off, nobody can deploy or roll back."
-        refuse("rollout_keeper", message, f"Remove rollout_keeper. Then {listing(three)} keep the lock.")
+        warn("rollout_keeper", message, f"Remove rollout_keeper. Then {listing(three)} keep the lock.")
     for name in first_edge_addresses(stated):
-        refuse(name, f"{name} names the first edge host, also while that is off.", f"Remove {name}.")
+        warn(name, f"{name} names the first edge host, also while that is off.", f"Remove {name}.")
+
+    spared = [name for name, entry in catalog.items() if len(entry["hosts"]) > 1]
+    unneeded = {code for name in spared for code in few_member_codes(catalog[name])} - set(findings.codes())
+    for variable, known in (("platform_accept_risks", unneeded), ("rollout_accept_outages", set(spared))):
+        items = listed(stated, variable)
+        if gone := [item for item in items if str(item) in known]:
+            fix = f"Remove {variable}." if gone == items else f"Remove {listing(gone)} from {variable}."
+            warn(variable, f"{variable} has {listing(gone)}, although there are spare members now.", fix)

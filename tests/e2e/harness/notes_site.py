@@ -9,6 +9,7 @@ import copy
 import dataclasses
 import datetime
 import json
+import os
 import secrets
 import shlex
 import shutil
@@ -39,6 +40,11 @@ ENTRIES = """      FLOWER_UNAUTHENTICATED_API: "true"
       DATABASE_URL: ${postgresql.url}
       REDIS_URL: ${redis.url}
 """
+
+
+def redis(channels, **options):
+    """Returns the options of Redis. An earlier release, which E2E_COMMIT names, does not know `channels`."""
+    return options if os.environ.get("E2E_COMMIT") else {**options, "channels": channels}
 
 
 class Notes(Installed):
@@ -74,7 +80,7 @@ class Notes(Installed):
         self.machine.commit(self.directory)
         return version
 
-    def init(self, knows_channels=True, **answers):
+    def init(self, **answers):
         """The only answer that a user would not give is where the lab has its images."""
         self.commit()
         answers["init_sources"] = user_project.sources(*SERVICES)
@@ -82,11 +88,8 @@ class Notes(Installed):
         where = (f"--hosts=operator@{self.site.address}", f"--domain={user_project.DOMAIN}")
         self.corrente("init", *where, f"--services={','.join(SERVICES)}", f"--answers={self.machine.home}/answers.yml")
         apps = self.project.inventory() / "group_vars/all/apps.yml"
-        entries, other = ENTRIES, self.counter()
-        if knows_channels:
-            entries = entries.replace("redis: {database: web}", "redis: {database: web, channels: shared}")
-            other["uses"]["redis"] = {"channels": "none"}
-        apps.write_text(apps.read_text() + entries + textwrap.indent(yaml.safe_dump({"other": other}), "  "))
+        entries = ENTRIES.replace("redis: {database: web}", f"redis: {json.dumps(redis('shared', database='web'))}")
+        apps.write_text(apps.read_text() + entries + textwrap.indent(yaml.safe_dump({"other": self.counter()}), "  "))
         self.machine.commit(self.directory)
 
     def counter(self):
@@ -95,7 +98,7 @@ class Notes(Installed):
         write_files(self.directory, {"other/Dockerfile": dockerfile, "other/counter.py": notes_program.COUNTER})
         entry = {"build": "other", "hosts": "app", "port": 8000, "routes": ["/other/"], "stop_seconds": 1}
         urls = {"DATABASE_URL": "${postgresql.url}", "REDIS_URL": "${redis.url}"}
-        return {**entry, "uses": {"postgresql": {}, "redis": {}}, "env": urls}
+        return {**entry, "uses": {"postgresql": {}, "redis": redis("none")}, "env": urls}
 
     def count(self, _number):
         return self.site.visit("/other/")

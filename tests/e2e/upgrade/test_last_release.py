@@ -21,7 +21,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
         monkeypatch.setenv("E2E_COMMIT", RELEASE)
         notes = notes_site.Notes(project, HOSTS)
         assert f"version {VERSION}" in notes.said("--version")
-        notes.init(knows_channels=False)
+        notes.init()
         notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
         notes.corrente("deploy")
         with notes.unnoticed("before the upgrade"):

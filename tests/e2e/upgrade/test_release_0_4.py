@@ -31,7 +31,7 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
         monkeypatch.setenv("E2E_COMMIT", RELEASE)
         notes = notes_site.Notes(project, HOSTS)
         assert f"version {VERSION}" in notes.said("--version")
-        notes.init(knows_channels=False)
+        notes.init()
         notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
         notes.corrente("deploy")
         with notes.unnoticed("before the upgrade"):

@@ -70,6 +70,8 @@ def test_the_settings_of_one_host_are_named_on_three(tmp_path):
         "Remove rollout_keeper.",
         "Remove probe_address.",
         "Remove prometheus_uptime_address.",
+        "Remove EDGE_TOO_FEW_HOSTS and REDIS_TOO_FEW_NODES from platform_accept_risks.",
+        "Remove edge, redis and minio from rollout_accept_outages.",
     ):
         assert fix in shown
 
