@@ -1,19 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """An import keeps what Compose did: its ways in, its single containers, and its databases."""
 
+import datetime
 import json
 import random
 import re
 
 import jinja2
 import pytest
+from applications import catalog_with
 from plays import REPOSITORY, write_files
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import sharing, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.cautions import cautions
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.services import providers_of
 from corrente.compose import accounting, reader, report, stores, translation
 from corrente.compose.model import Choices, Target
 from corrente.yaml_splice import value_at
 
 DOMAIN = "{{ platform_domain }}"
+PROVIDERS = providers_of(catalog_with({})[0])
+PROJECTS = sorted(REPOSITORY.glob("tests/[se]*/**/compose*/*/compose.yaml"))
 NOTHING = "has found nothing"
 FILES = {
     "Dockerfile": "FROM python\nCOPY . .",
@@ -21,10 +28,10 @@ FILES = {
 }
 
 
-def imported(folder, services, files=(), hosts=1, domain="shop.org", **choices):
+def imported(folder, services, files=(), hosts=1, domain="shop.org", users=(), **choices):
     text = "services:\n" + "".join(f"  {line}\n" for line in services)
     write_files(folder, {**FILES, **dict(files), "compose.yaml": text})
-    target = Target(folder, "app", stores.KINDS, ["app"], domain=domain, host_count=hosts)
+    target = Target(folder, "app", stores.KINDS, ["app"], domain=domain, host_count=hosts, users=dict(users))
     return translation.translate(reader.read(folder / "compose.yaml", None, {}), target, Choices(**choices))
 
 
@@ -208,7 +215,45 @@ def test_a_skipped_proxy_leaves_its_visitors_without_a_way_in(tmp_path):
 
 def test_several_hosts_do_not_multiply_a_server_in_silence(tmp_path):
     stack = imported(tmp_path, CASES["a private server"][0], hosts=3)
-    check(stack, {}, "1. rooms: Compose ran one container, and now each host runs one")
+    check(stack, {"rooms.hosts": "one_host", "web.hosts": "app"}, NOTHING)
+
+
+def test_a_shared_volume_stays_one_directory_and_an_anonymous_one_stays_apart(tmp_path):
+    both = "image: x, volumes: ['media:/media', /cache]"
+    stack = imported(tmp_path, [f"web: {{{both}, ports: ['80:81']}}", f"tasks: {{{both}, command: work}}"], hosts=3)
+    wanted = {"web.hosts": "one_host", "tasks.hosts": "one_host", "tasks.volumes.media.from": "web"}
+    check(stack, wanted)
+    apps = {each.app: spec.parse(each.app, each.entry, set(spec.KEYS) - {"routes"})[0] for each in stack.apps}
+    assert [each["from"] for each in apps["tasks"]["volumes"].values()] == ["web", "tasks"]
+    assert list(sharing.volume_problems(apps, dict.fromkeys([*apps, "volume_backup"], ["a1"]))) == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "variables", "option"),
+    [
+        ("redis", "URL: 'redis://{}'", "channels"),
+        ("neo4j", "NEO4J_URI: 'bolt://{}', NEO4J_USER: neo4j, NEO4J_PASSWORD: hush-graph", "graph"),
+    ],
+)
+def test_the_clients_of_two_servers_do_not_meet_in_the_platforms(tmp_path, kind, variables, option):
+    services = []
+    for name in ("one", "two"):
+        services += [f"{name}: {{image: {name}, environment: {{{variables.format(name + 'db')}}}}}"]
+        services += [f"{name}db: {{image: {kind}}}"]
+    stack = imported(tmp_path, services)
+    assert [list(each.entry.get("uses", ())) for each in stack.apps] == [[kind], ["twodb"], []]
+    assert option not in stack.apps[0].entry["uses"][kind]
+    both = {f"{name}.uses.{kind}.{option}": "shared" for name in ("one", "two")}
+    check(imported(tmp_path, services, to_platform=["twodb"]), both)
+    check(imported(tmp_path, services[:2], users={kind: ["blog"]}), {"one.uses": {"onedb": {}}}, "with blog")
+    # The entry that the import replaces is no stranger.
+    assert list(imported(tmp_path, services[:2], users={kind: ["one"]}).apps[0].entry["uses"]) == [kind]
+
+
+def test_what_compose_ran_on_purpose_is_written_as_meant(tmp_path):
+    fill = "fill: {image: x, command: [envsubst, '--only=$$NAME'], environment: {NAME: a}}"
+    stack = imported(tmp_path, [fill, "beat: {image: y, command: celery beat, deploy: {replicas: 2}}"])
+    check(stack, {"fill.command": "envsubst '--only=$NAME'", "beat.singleton": False})
 
 
 def test_builds_with_one_context_call_only_what_their_own_files_name(tmp_path):
@@ -272,3 +317,21 @@ def test_five_notes_are_shown_with_the_ways_in_first_and_the_report_has_the_rest
     assert "The report has 3 more." in shown
     items = accounting.account(reader.read(tmp_path / "compose.yaml", None, {}), stack)
     assert "8. a5: Not translated: key_5." in report.for_file(stack, items, "compose.yaml")
+
+
+@pytest.mark.parametrize("hosts", [["a1"], ["a1", "a2", "a3"]], ids=len)
+@pytest.mark.parametrize("file", PROJECTS, ids=lambda file: file.parent.name)
+def test_no_import_leaves_open_what_its_applications_share_or_run_twice(file, hosts):
+    target = Target(file.parent, "app", stores.KINDS, ["app", *stores.KINDS], host_count=len(hosts))
+    stack = translation.translate(reader.read(file, None, {}), target, Choices())
+    apps, placed = {}, {"volume_backup": hosts}
+    for each in stack.apps:
+        apps[each.app] = app = spec.parse(each.app, each.entry, set(spec.KEYS) - {"routes", "image"})[0]
+        app["image"] = each.entry.get("image")
+        placed[each.app] = hosts[:1] if app["stateful"] or app["hosts"] == target.one_host else hosts
+    found = [*sharing.volume_problems(apps, placed), *sharing.scheduler_problems(apps, placed)]
+    for check_uses in (sharing.database_problems, sharing.common_problems):
+        found += check_uses(apps, PROVIDERS, lambda _service: True)
+    for each in stack.apps:
+        found += cautions(apps[each.app], each.entry, "Etc/UTC", datetime.date(2026, 1, 1))
+    assert apps and [str(problem) for problem in found] == []
