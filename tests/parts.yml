@@ -28,12 +28,12 @@ data:
 applications:
   run: >-
     pytest tests/e2e/one_host/test_people.py tests/e2e/one_host/test_updates.py tests/e2e/one_host/test_copies.py
-    tests/e2e/one_host/test_jobs.py tests/e2e/one_host/test_applications.py
+    tests/e2e/one_host/test_jobs.py tests/e2e/one_host/test_applications.py tests/e2e/one_host/test_kept_files.py
   lane: one-host
   minutes: 11
   paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
           "plugins/*/_edge", "plugins/*/_host", "plugins/*/_updates", programs/copies, cli/corrente/compose,
-          cli/corrente/commands/update.py, docs/guides/previews.md, docs/guides/update-images.md]
+          "plugins/*/_release", cli/corrente/commands/update.py, docs/guides/previews.md, docs/guides/update-images.md]
 imported:
   run: pytest -m "not rare" tests/e2e/one_host/test_imported_projects.py
   lane: one-host

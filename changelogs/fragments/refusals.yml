@@ -14,9 +14,8 @@ breaking_changes:
     except MinIO's.
   - applications - unrelated applications that use Neo4j need ``graph`` set to ``shared`` among its options in ``uses``
     (``APP_GRAPH_SHARED``). The graph stays as it is.
-  - applications - an application that would join others on the pub/sub channels of Redis is refused until the entries
-    set ``channels`` to ``shared`` or ``none`` (``APP_CHANNELS_SHARED``). Those that already run get a warning.
-    Only ``none`` changes an account, and restarts Redis.
+  - applications - unrelated applications that use Redis share its pub/sub channels, and are refused until their entries
+    set ``channels`` to ``shared`` or ``none`` (``APP_CHANNELS_SHARED``). Only ``none`` changes an account, and restarts Redis.
 minor_changes:
   - corrente import compose - a Redis or Neo4j stays a service of its own if other applications already use the
     platform's. ``--to-platform`` shares it.

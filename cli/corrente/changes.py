@@ -44,7 +44,7 @@ class Deployment:
                     noted = run_result.read(path)
                     if not (names := noted.get("unconfirmed")):
                         if noted.get("is_advised"):
-                            error.message = error.message.removesuffix(self.advice).rstrip()
+                            raise Failure(error.message.removesuffix(self.advice), "", error.status) from None
                         raise
                     # Nothing was rolled out, so an edit is undone like one that validation refuses.
                     self.is_valid = False
@@ -147,7 +147,7 @@ def apply(
     undone, deployment = f"Nothing was changed, and {file} is as it was.", None
 
     def validate() -> None:
-        allowed = {name: value for name, value in variables.items() if name == "leave_data"}
+        allowed = {name: value for name, value in variables.items() if name in ("leave_data", "__validate_as_deployed")}
         playbooks.play(project, "validate", quiet=True, advice=undone, __needs_all_hosts=False, **allowed)
 
     entries.save()

@@ -8,7 +8,6 @@ import typing as t
 
 from .._base.readers import suggestion
 from . import numbered, services, singleton, volume_backup, volumes
-from .ownership import Running, Wanted
 from .records import in_service, origin_of, pinned
 from .spec import App, AppProblem
 
@@ -16,7 +15,6 @@ Apps = t.Mapping[str, App]
 Hosts = t.Mapping[str, t.Sequence[str]]
 # Tells of a service whether each application has a database of its own by default.
 Separate = t.Callable[[str], bool]
-CHANNELS_SHARED = "APP_CHANNELS_SHARED"
 
 
 class Use(t.NamedTuple):
@@ -65,12 +63,15 @@ def scheduler_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
         yield AppProblem(name, key, None, problem, "a scheduler with singleton: true", "APP_SINGLETON", fix=fix)
 
 
+def has_backups(apps: Apps, hosts: Hosts) -> bool:
+    """Tells whether volumes are backed up. An application with the name of that service replaces it."""
+    return volume_backup.NAME in hosts and volume_backup.NAME not in apps
+
+
 def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
-    # An application of that name replaces the service.
-    has_backups = volume_backup.NAME in hosts and volume_backup.NAME not in apps
     for app in apps.values():
         for name, volume in app["volumes"].items():
-            yield from backup_problems(app, name, has_backups)
+            yield from backup_problems(app, name, has_backups(apps, hosts))
             if volume["from"] not in ("", app["name"]):
                 yield from borrowed(app, name, apps, hosts)
             elif len(hosts.get(app["name"], ())) > 1 and not volume["per_host"]:
@@ -101,7 +102,7 @@ def borrowed(app: App, name: str, apps: Apps, hosts: Hosts) -> t.Iterator[AppPro
         yield AppProblem(app["name"], key, owner, f"does not run on {', '.join(missing)}", "an application on the same hosts", "APP_VOLUME")
 
 
-def backup_problems(app: App, name: str, has_backups: bool) -> t.Iterator[AppProblem]:
+def backup_problems(app: App, name: str, backed_up: bool) -> t.Iterator[AppProblem]:
     volume, key = app["volumes"][name], f"volumes.{name}"
     command = volume["before_backup"]
     if volume["from"] not in ("", app["name"]):
@@ -113,13 +114,18 @@ def backup_problems(app: App, name: str, has_backups: bool) -> t.Iterator[AppPro
     elif command and not volume["backup"]:
         accepted = "before_backup on the volume to which the command writes its copy"
         yield AppProblem(app["name"], f"{key}.before_backup", None, "never runs with backup: false", accepted)
-    elif volume["backup"] and not has_backups and not app["kubernetes"]:
+    elif volume["backup"] and not backed_up and not app["kubernetes"]:
         fix = f"Add the group backup, or write {name}: {{path: {volume['path']}, backup: false}}."
         accepted = f"a host in the group backup and no application named {volume_backup.NAME}, or backup: false"
         yield AppProblem(app["name"], key, None, "is not backed up", accepted, "APP_VOLUME_NO_BACKUP", fix=fix)
 
 
-def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence[str]) -> t.Iterator[AppProblem]:
+def image_volume_problems(
+    app: App,
+    declared: t.Iterable[str],
+    hosts: t.Sequence[str],
+    backed_up: bool = True,
+) -> t.Iterator[AppProblem]:
     if app["stateful"] and not app["volumes"] and not volumes.of_image(app, declared):
         problem = "is missing, and the image declares none, so each release would lose the data"
         yield AppProblem(app["name"], "volumes", None, problem, "stateful with a volume", "APP_VOLUME")
@@ -130,6 +136,9 @@ def image_volume_problems(app: App, declared: t.Iterable[str], hosts: t.Sequence
         elif len(hosts) > 1:
             problem = f"which is another directory on each of {', '.join(hosts)}"
             fix = f"If that is meant, add {name}: {{path: {path}, per_host: true}} to volumes. If it holds nothing to keep, list it in writable."
+        elif not backed_up:
+            problem = "which is not backed up"
+            fix = f"Add the group backup, or add {name}: {{path: {path}, backup: false}} to volumes."
         else:
             continue
         accepted = "an application that lists the path in volumes or writable"
@@ -200,22 +209,6 @@ def common_problem(name: str, service: str, option: str, others: str) -> AppProb
         fix += "If it needs no pub/sub, write channels: none, which restarts the server."
     key, code = f"uses.{service}.{option}", f"APP_{option.upper()}_SHARED"
     return AppProblem(name, key, None, problem, f"a stated {option} option", code, fix=fix)
-
-
-def adds_channels(running: Running, wanted: Wanted) -> bool:
-    """Tells whether an application gets channels that it does not have yet.
-
-    One whose hosts have not answered counts as unchanged.
-    """
-    for name, record in wanted.items():
-        if record["is_preset"] or not (running.keys() & (record["hosts"] or running)):
-            continue
-        earlier = [apps[name] for apps in running.values() if name in apps]
-        for service, options in record["accounts"].items():
-            had = [old.get("accounts", {}).get(service, {}) for old in earlier if service in old.get("uses", ())]
-            if options.get("channels", "none") != "none" and all(each.get("channels") == "none" for each in had):
-                return True
-    return False
 
 
 def database_problems(apps: Apps, providers: services.Providers, separate: Separate) -> t.Iterator[AppProblem]:

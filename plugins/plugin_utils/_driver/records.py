@@ -41,7 +41,7 @@ def record_stores(site: Site) -> Answer:
     if site.checks or site.context().left_out:
         return {}
     try:
-        deployed_stores.write(site.value("inventory_dir"), by_driver(site.run.catalog))
+        deployed_stores.write(site.value("inventory_dir"), by_driver(site.inventory.catalog))
     except OSError as error:
         return {"warnings": [f"The list of the deployed stores was not written. {error}"]}
     return {}

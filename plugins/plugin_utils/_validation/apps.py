@@ -99,7 +99,8 @@ def check_apps(
         if config := image.resolved(reference, run_directory()):
             architectures.update(dict.fromkeys(users, config.architectures))
             for name, hosts in users.items():
-                for problem in sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name)):
+                backed_up = sharing.has_backups(apps, placed)
+                for problem in sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name), backed_up):
                     report(findings, problem, hosts)
     wanted, domain = {}, str(view(first).value("platform_domain", ""))
     for name in records.data_names_of(catalog):
@@ -108,14 +109,9 @@ def check_apps(
     return architectures, wanted
 
 
-def running_of(answers: ownership.Values) -> ownership.Running:
-    """Returns the records of the applications on each host that the module preflight has reached."""
-    return {host: answer["applications"]["apps"] for host, answer in answers.items() if "applications" in answer}
-
-
 def check_data(findings: Findings, wanted: ownership.Wanted, answers: ownership.Values, allowed: list[str]) -> None:
     """``answers`` are those of the module preflight."""
-    running = running_of(answers)
+    running = {host: answer["applications"]["apps"] for host, answer in answers.items() if "applications" in answer}
     for problem, host in ownership.problems(running, wanted, allowed):
         report(findings, problem, [host])
     for host in running:

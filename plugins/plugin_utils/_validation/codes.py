@@ -142,7 +142,7 @@ CODES: dict[str, Code] = {
     "APP_SCHEDULE": Code(WARNING, False, "A job is due in an hour that the clocks skip."),
     "APP_TIME_ZONE": _decision(False, "A job has `TZ` and no `time_zone`, and would run by another clock."),
     "APP_SINGLETON": _decision(False, "An application starts a known scheduler, and two of it could run."),
-    "APP_IMAGE_VOLUME": _decision(False, "An image declares a volume, which each host has for itself, or which a pod does not keep."),
+    "APP_IMAGE_VOLUME": _decision(False, "An image declares a volume, which differs by host, is lost with a pod, or has no backup."),
     "APP_VOLUME_APART": _decision(False, "What looks like one volume is several directories."),
     "APP_VOLUME_NO_BACKUP": _decision(False, "An application has a volume, and the inventory has no group backup."),
     "APP_KEYS_SHARED": _decision(False, "Two applications share a numbered database, and do not say so."),

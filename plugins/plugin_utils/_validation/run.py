@@ -18,7 +18,6 @@ from ansible.errors import AnsibleActionFail
 
 from ...module_utils._base.inert import hide_secrets
 from ...module_utils._base.tunnel import divert
-from .._apps import sharing
 from .._apps.build import image_name
 from .._apps.image import pinned
 from .._apps.load import Inventory, survey
@@ -36,7 +35,7 @@ from .._host import fingerprints
 from .addresses import check_addresses, check_ssh_addresses
 from .api import USER_ROLES
 from .app_files import check_app_files
-from .apps import check_app_clusters, check_apps, check_data, check_same_apps, running_of
+from .apps import check_app_clusters, check_apps, check_data, check_same_apps
 from .architecture import Offered, built_for
 from .backup import check_backup_place
 from .ca import check_ca_files
@@ -104,7 +103,7 @@ class Validation:
         name_the_ways(findings)
         locate(findings, self._variables)
         stoppable = [name for name, entry in rolled(self._known).items() if entry["validation"]["stoppable"]]
-        return self._result(findings, hosts, secrets, stoppable, adds_channels=False)
+        return self._result(findings, hosts, secrets, stoppable)
 
     def with_hosts(self, checked: dict[str, t.Any], preflight: dict[str, t.Any]) -> dict[str, t.Any]:
         """Adds what the hosts have answered to the result ``checked``."""
@@ -114,8 +113,7 @@ class Validation:
         if not checked.get("error_count"):
             allowed = names_in(self._templar.template(self._variables.get("leave_data")))
             check_data(findings, checked.get("applications", {}), preflight, allowed)
-        adds_channels = sharing.adds_channels(running_of(preflight), checked.get("applications", {}))
-        return self._result(findings, hosts, set(), checked.get("stoppable", []), adds_channels)
+        return self._result(findings, hosts, set(), checked.get("stoppable", []))
 
     def _result(
         self,
@@ -123,11 +121,9 @@ class Validation:
         hosts: dict[str, t.Any],
         secrets: set[str],
         stoppable: list[str],
-        adds_channels: bool,
     ) -> dict[str, t.Any]:
         risks = {name: {"platform_accept_risks": host["risks"]} for name, host in hosts.items()}
-        # Applications that already run side by side go on. Only the hosts can tell that one is new.
-        undecided = set() if adds_channels else {sharing.CHANNELS_SHARED}
+        undecided: set[str] = set()
         # A recovery or a reboot brings back what has run before, and must not wait for a decision.
         if self._variables.get("__validate_as_deployed"):
             undecided = {name for name in findings.codes() if (code := code_of(name)) and code.is_decision}

@@ -100,6 +100,17 @@ class Notes(Installed):
         urls = {"DATABASE_URL": "${postgresql.url}", "REDIS_URL": "${redis.url}"}
         return {**entry, "uses": {"postgresql": {}, "redis": redis("none")}, "env": urls}
 
+    def state_channels(self):
+        """Makes the edit that a project of an earlier release is told to make."""
+        assert "write channels: shared" in " ".join(self.refused("deploy").split())
+
+        def share(apps):
+            for name in ("worker", "other"):
+                apps[name]["uses"]["redis"]["channels"] = "shared"
+
+        self.edit(share)
+        self.machine.commit(self.directory)
+
     def count(self, _number):
         return self.site.visit("/other/")
 

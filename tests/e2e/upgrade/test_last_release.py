@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A project that the last release has written and deployed works with this checkout, without an edit."""
+"""A project that the last release has written and deployed works with this checkout, with the printed edit."""
 
 import json
 import re
@@ -44,6 +44,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
         containers = notes.containers()
         assert "is 'none'" in notes.refused("rollback", "web", "--to", "none")
         assert len(json.loads(notes.site.on_host(RECORD))["apps"]["web"]["sets"]) == 2
+        notes.state_channels()
         assert notes.containers() == containers
 
         notes.reads = notes.writes = 1

@@ -44,6 +44,7 @@ def test_its_databases_timers_and_backups_are_kept_and_only_the_announced_restar
         monkeypatch.delenv("E2E_COMMIT")
         project.machine.install_command("wheel")
         assert f"version {VERSION}" not in notes.said("--version")
+        notes.state_channels()
         notes.reads = notes.writes = 1
         with notes.visited() as (reads, writes):
             shown = notes.said("deploy")

@@ -127,7 +127,8 @@ class EmptyStores:
         is_known = not survey.is_first or VOLUMES in survey.deployed_stores
         if not (is_known or (yield from self.may_have_repository(VOLUMES))):
             return []
-        owners, parts = [], []
+        owners: list[str] = []
+        parts: list[str] = []
         for name, entry in self.engine.tiers.items():
             app = self.engine.run.desired.apps.get(name)
             earlier = app.current.releases if app and app.current else ()

@@ -170,3 +170,9 @@ def test_an_application_that_replaces_the_backup_of_volumes_is_reported():
 )
 def test_the_volume_of_an_image_is_named_if_it_is_not_one_directory(keys, hosts, count):
     assert said(sharing.image_volume_problems(read({"a": keys})["a"], ["/data/", "/tmp"], hosts)) == ["APP_IMAGE_VOLUME a"] * count
+
+
+@pytest.mark.parametrize(("keys", "count"), [({}, 1), ({"volumes": {"data": {"path": "/data", "backup": False}}}, 0)])
+def test_the_volume_of_an_image_needs_a_backup_too(keys, count):
+    found = sharing.image_volume_problems(read({"a": keys})["a"], ["/data/"], ["one"], backed_up=False)
+    assert said(found) == ["APP_IMAGE_VOLUME a"] * count

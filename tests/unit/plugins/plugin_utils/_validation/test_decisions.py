@@ -86,21 +86,13 @@ def test_the_molecule_scenarios_meet_none(tmp_path, file):
     assert asked(validation(path).of_inventory(online=False)) == []
 
 
-def test_shared_channels_stop_a_newcomer_and_not_what_runs(tmp_path):
-    checks = validation(project(tmp_path, {"shop": SITE, "blog": OTHER}))
-    checked = checks.of_inventory(online=False)
-    assert asked(checked) == [] and "WARNING APP_CHANNELS_SHARED" in checked["report"]
-
-    def on_a_host_with(**apps):
-        return asked(checks.with_hosts(checked, {"node1": {"findings": [], "applications": {"apps": apps}}}))
-
-    ran = {"uses": ["redis"], "accounts": {"redis": {"instance": "queue"}}}
+def test_shared_channels_are_refused_until_the_entries_say_so(tmp_path):
+    checked = validation(project(tmp_path / "silent", {"shop": SITE, "blog": OTHER})).of_inventory(online=False)
     refused = [("APP_CHANNELS_SHARED", f"platform_apps.{name}.uses.redis.channels") for name in ("blog", "shop")]
-    assert on_a_host_with(shop=ran, blog=ran) == []
-    assert on_a_host_with() == on_a_host_with(shop=ran) == on_a_host_with(shop=ran, blog={"uses": []}) == refused
-    assert on_a_host_with(shop=ran, blog={**ran, "accounts": {"redis": {"channels": "none"}}}) == refused
-    # A host that has not answered tells nothing.
-    assert asked(checks.with_hosts(checked, {"node1": {"findings": []}})) == []
+    assert asked(checked) == refused and "write channels: shared" in checked["report"]
+    said = {"uses": {"redis": {"channels": "shared"}}}
+    path = project(tmp_path / "said", {"shop": {**SITE, **said}, "blog": {**OTHER, **said}})
+    assert asked(validation(path).of_inventory(online=False)) == []
 
 
 def test_the_account_of_an_application_stays_as_it_was_unless_it_gives_up_its_channels(tmp_path):
@@ -118,16 +110,18 @@ def test_the_printed_lines_go_on_and_keep_the_data_and_a_recovery_needs_none(tmp
     beat = {**site, "port": None, "routes": None, "command": "celery beat"}
     path = project(tmp_path / "before", {"shop": site, "tasks": beat}, hosts=THREE)
     before = validation(path).of_inventory(online=False)
-    codes = {"APP_SINGLETON", "APP_VOLUME_APART", "APP_KEYS_APART", "APP_GRAPH_SHARED"}
+    codes = {"APP_SINGLETON", "APP_VOLUME_APART", "APP_KEYS_APART", "APP_CHANNELS_SHARED", "APP_GRAPH_SHARED"}
     assert {code for code, _variable in asked(before)} == codes
     for line in ("singleton: true", "per_host: true", "add from: tasks", "database to tasks", "graph: shared"):
         assert line in before["report"]
     recovery = validation(path, __validate_as_deployed=True).of_inventory(online=False)
     assert asked(recovery) == [] and all(f"WARNING {code}" in recovery["report"] for code in codes)
 
-    volume, uses = {"path": "/media", "per_host": True}, {"redis": {}, "neo4j": {"graph": "shared"}}
+    volume = {"path": "/media", "per_host": True}
+    uses = {"redis": {"channels": "shared"}, "neo4j": {"graph": "shared"}}
     site.update(uses=uses, volumes={"media": volume})
-    beat.update(uses={**uses, "redis": {"database": "tasks"}}, volumes={"media": {**volume, "from": "tasks"}})
+    beat.update(uses={**uses, "redis": {**uses["redis"], "database": "tasks"}})
+    beat.update(volumes={"media": {**volume, "from": "tasks"}})
     path = project(tmp_path / "after", {"shop": site, "tasks": {**beat, "singleton": True}}, hosts=THREE)
     after = validation(path).of_inventory(online=False)
     assert asked(after) == []
