@@ -32,6 +32,10 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contra
 
 MASTER, REPLICA = "master", "slave"
 DOWN_FLAGS = ("s_down", "o_down", "disconnected", "master_down")
+EMPTY_QUEUE = (
+    " An empty queue waits for the server that has its data: start that server. Only if every member has lost its data,"
+    " run on each: docker exec redis-queue-1 touch /data/queue.conf"
+)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -229,7 +233,8 @@ def evaluate(
         return Evaluation((Reason("REDIS_MEMBERS", FAIL, "Is not in the list of members.", question.target),))
     view = view_of(snapshot)
     gone = question.target if question.phase == BEFORE else ""
-    found = [*of_sentinels(snapshot, view, question), *of_master(snapshot, view, question), *of_servers(snapshot, view, question, earlier, limits, persistent)]
+    found = [*of_sentinels(snapshot, view, question), *of_master(snapshot, view, question, persistent)]
+    found += of_servers(snapshot, view, question, earlier, limits, persistent)
     good = [s.name for s in snapshot.servers if s.answered and (s.role == REPLICA or s == view.master) and not trouble(s, view, limits)]
     fit = [sentinel.name for sentinel in snapshot.sentinels if is_fit(sentinel, view)]
     min_replicas = max((server.min_replicas for server in snapshot.servers if server.answered), default=0)
@@ -354,7 +359,7 @@ def of_sentinels(snapshot: Snapshot, view: View, question: Question) -> t.Iterat
         yield Reason("REDIS_MEMBERS", FAIL, f"The Sentinels' master {view.named} is not in the list of members.")
 
 
-def of_master(snapshot: Snapshot, view: View, question: Question) -> t.Iterator[Reason]:
+def of_master(snapshot: Snapshot, view: View, question: Question, persistent: bool) -> t.Iterator[Reason]:
     pending = WAIT if question.phase in (AFTER, FINAL) else FAIL
     if len(view.masters) > 1:
         # A former master that comes back may be one until a Sentinel has told it.
@@ -362,7 +367,10 @@ def of_master(snapshot: Snapshot, view: View, question: Question) -> t.Iterator[
         yield Reason("REDIS_TWO_MASTERS", pending, f"Several servers are masters: {names}. Writes to one of them will be lost.")
     elif not view.masters:
         # Sentinels make one; without them a person has to, unless the master is just being restarted.
-        yield Reason("REDIS_NO_MASTER", WAIT if snapshot.sentinels else pending, "No server that answers is a master.")
+        text = "No server that answers is a master."
+        if persistent and len(snapshot.sentinels) > 1 and all(server.refused for server in snapshot.servers):
+            text += EMPTY_QUEUE
+        yield Reason("REDIS_NO_MASTER", WAIT if snapshot.sentinels else pending, text)
     elif view.named and view.named != view.masters[0].name:
         yield Reason("REDIS_WRONG_MASTER", WAIT, f"The Sentinels name {view.named}, but {view.masters[0].name} is the master.")
     elif view.masters[0].strangers:

@@ -91,7 +91,7 @@ argument_specs:
         description:
           - Seconds that a starting member waits for a majority of the Sentinels before it starts as the replica it was.
           - A member that was a master, or that is new, waits for the majority for as long as it takes.
-          - A master whose data are gone starts empty once no other server has listened for as long.
+          - A cache whose data are gone starts empty once no other server has listened for as long.
       redis_acl:
         type: dict
         description:

@@ -56,7 +56,7 @@ class Hosts:
 
     def write_members(self, host):
         text = render("redis", "members.env", "live", **{"redis_members": HOSTS, **self.changes})
-        (self.root / host / "live/members.env").write_text(text)
+        (self.root / host / "live/members.env").write_text(text.replace("/data/", f"{self.root / host}/data/"))
 
     def reload(self, host, instance):
         self.write_members(host)
@@ -109,6 +109,35 @@ def test_an_empty_host_in_the_place_of_the_master_does_not_empty_the_one_that_is
         assert [queue.get("job") for queue in (first, second, third)] == ["1"] * 3
 
 
+@pytest.mark.parametrize("stopped", [["queue"], pytest.param(["queue", "sentinel"], marks=pytest.mark.rare)])
+def test_an_empty_master_waits_for_the_stopped_server_that_has_the_data(tmp_path, authority, stopped):
+    with contextlib.closing(Hosts(tmp_path, authority, redis_start_patience=1)) as hosts:
+        for host in HOSTS:
+            hosts.begin(host)
+        first, second, third = map(hosts.client, HOSTS)
+        wait_for(lambda: first.set("job", "1"), "the others follow the first")
+        wait_for(lambda: third.get("job"), "the third has it")
+        sentinel = hosts.client(HOSTS[2], "sentinel")
+        wait_for(lambda: sentinel.sentinel_master("queue")["num-slaves"] == 2, "its Sentinel knows the replicas")
+        third.bgrewriteaof()
+        wait_for(lambda: not third.info()["aof_rewrite_in_progress"], "the third has it on its disk")
+        for instance in stopped:
+            hosts.stop(HOSTS[2], instance)
+        for host in HOSTS[:2]:
+            hosts.lose(host)
+        log = tmp_path / f"{HOSTS[0]}-queue.log"
+        log.unlink()
+        for host in HOSTS[:2]:
+            hosts.begin(host)
+        started = tmp_path / HOSTS[0] / "data/queue.conf"
+        wait_for(lambda: started.exists() or log.read_text().count("Waiting for") > 1, "the timeout has passed")
+        assert not started.exists()
+
+        for instance in stopped:
+            hosts.start(HOSTS[2], instance)
+        wait_for(lambda: first.get("job") and second.get("job"), "the empty members have the data")
+
+
 @pytest.mark.rare
 def test_all_begin_again_where_only_the_sentinels_have_kept_their_data(tmp_path: pathlib.Path, authority: t.Any) -> None:
     with contextlib.closing(Hosts(tmp_path, authority, redis_start_patience=5)) as hosts:
@@ -129,6 +158,8 @@ def test_all_begin_again_where_only_the_sentinels_have_kept_their_data(tmp_path:
             data.with_name("kept").rename(data / "sentinel.conf")
             for instance in ("sentinel", "queue"):
                 hosts.start(host, instance)
+        for host in HOSTS:
+            (tmp_path / host / "data/queue.conf").touch()
         wait_for(lambda: first.set("another", "1"), "the first has begun, and the others follow it")
         wait_for(lambda: all(queue.get("another") for queue in others), "they have what it has")
         assert first.get("job") is None
