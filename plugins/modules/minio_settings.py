@@ -15,7 +15,7 @@ author:
 description:
   - Compares the buckets (versioning, lifecycle), the policies and the users of a MinIO cluster with what is wanted, and changes the
     difference only. All of it is one module execution.
-  - Buckets, policies and users that are not named are left alone, and no bucket is ever removed.
+  - Buckets, policies and unmarked users that are not named are left alone, and no bucket is ever removed.
   - A user's secret key cannot be read back. It is tested by a request that is signed with it, and set where the server refuses that.
   - Runs where the V(minio) library is, usually on the controller by C(delegate_to).
 extends_documentation_fragment:
@@ -134,6 +134,12 @@ options:
         type: str
         choices: [present, absent]
         default: present
+  tracked:
+    description:
+      - Names among O(users) that are marked on the server, by the group C(platform-listed).
+      - If this option is given, a marked user that O(users) lacks is removed.
+    type: list
+    elements: str
   users:
     description: Users that must exist or must not.
     type: list
@@ -258,6 +264,7 @@ def main() -> t.NoReturn:
                     "state": {"type": "str", "choices": ["present", "absent"], "default": "present"},
                 },
             },
+            "tracked": {"type": "list", "elements": "str"},
             "users": {
                 "type": "list",
                 "elements": "dict",

@@ -18,7 +18,7 @@ description:
   - A set is made only when every member answers, is empty, and none was ever part of a set. An empty member of a set that exists never makes one.
   - Members change one at a time, each configuration committed by a majority before the next. A new member has no vote until it has caught up; the
     primary steps down before it is removed. Nothing is changed where a majority would be lost on the way, or where a member that stays does not answer.
-  - Roles, users and indexes that are not named are left alone. Members that are not named are removed from the set.
+  - Roles, indexes and unmarked users that are not named are left alone. Members that are not named are removed from the set.
   - A user's password cannot be read back. It is tested by a login, and set where the server refuses that.
   - Logs in as the servers do among themselves (C(__system), with the key file), directly at each member, so that it works on an empty member, before there
     is a user, and after an administrator's password was lost. Runs on a member, where the key file is.
@@ -127,6 +127,12 @@ options:
         type: str
         choices: [present, absent]
         default: present
+  tracked:
+    description:
+      - Names among O(users) that are marked on the server, in their C(customData).
+      - If this option is given, a marked user that O(users) lacks is removed.
+    type: list
+    elements: str
   users:
     description: Users that must exist or must not.
     type: list
@@ -343,6 +349,7 @@ def main() -> t.NoReturn:
                     "state": state,
                 },
             },
+            "tracked": {"type": "list", "elements": "str"},
             "users": {
                 "type": "list",
                 "elements": "dict",

@@ -16,7 +16,7 @@ description:
   - Compares the users, constraints and indexes of Neo4j servers with what is wanted, and changes the difference only.
   - In the Community edition each member is a server of its own and is configured by itself; in the Enterprise edition the members are one
     cluster. Either way it is one module execution.
-  - Users, constraints and indexes that are not named are left alone.
+  - Unmarked users, constraints and indexes that are not named are left alone.
   - A password cannot be read back. It is tested by a login, and set where the server refuses that.
   - Runs where the V(neo4j) library is, usually on the controller by C(delegate_to).
 extends_documentation_fragment:
@@ -68,6 +68,12 @@ options:
     description: Seconds to wait for a member to answer, such as after a first start.
     type: int
     default: 90
+  tracked:
+    description:
+      - Names among O(users) that are marked on the server, each by a user C(listed.NAME) whose password nobody has.
+      - If this option is given, a marked user that O(users) lacks is removed.
+    type: list
+    elements: str
   users:
     description: Users that must exist or must not.
     type: list
@@ -208,6 +214,7 @@ def main() -> t.NoReturn:
             "previous_password": {"type": "str", "no_log": True},
             "database": {"type": "str", "default": "neo4j"},
             "wait_timeout": {"type": "int", "default": 90},
+            "tracked": {"type": "list", "elements": "str"},
             "users": {
                 "type": "list",
                 "elements": "dict",

@@ -30,6 +30,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._minio.setti
     SET_USER,
     SET_USER_POLICIES,
     SET_VERSIONING,
+    TRACK_USER,
+    TRACKED,
     Bucket,
     Lifecycle,
     Replica,
@@ -100,6 +102,7 @@ class MinioSettings:
         self.admin = MinioAdmin(endpoint=endpoint, credentials=StaticProvider(self.access_key, self.secret_key), region=self.region, http_client=self.http)
         self.s3 = self.client(endpoint, self.access_key, self.secret_key)
         self.endpoint = endpoint
+        wanted = dataclasses.replace(wanted, users=[*wanted.users, *self.unlisted()])
         seen = self.seen(wanted)
         for name, bucket in wanted.buckets.items():
             if bucket.locked_days and name in seen.buckets and seen.buckets[name].locked_days is None:
@@ -146,8 +149,17 @@ class MinioSettings:
                 item["name"]: {"Version": "2012-10-17", "Statement": item["statements"]} if item["state"] == "present" else None
                 for item in self.module.params["policies"]
             },
-            users=[WantedUser(item["access_key"], frozenset(item["policies"]) if item["state"] == "present" else None) for item in self.module.params["users"]],
+            users=[self.wanted_user(item) for item in self.module.params["users"]],
         )
+
+    def wanted_user(self, item: dict[str, t.Any]) -> WantedUser:
+        policies = frozenset(item["policies"]) if item["state"] == "present" else None
+        return WantedUser(item["access_key"], policies, item["access_key"] in (self.module.params["tracked"] or ()))
+
+    def unlisted(self) -> list[WantedUser]:
+        """Returns the marked users that are no longer listed, as absent ones."""
+        users = {} if self.module.params["tracked"] is None else json.loads(self.admin.user_list())
+        return [WantedUser(name, None) for name in users if is_tracked(users[name]) and name not in self.secrets]
 
     def wanted_replica(self, bucket: str) -> Replica | None:
         if bucket not in self.replication.get("buckets", []):
@@ -225,7 +237,7 @@ class MinioSettings:
         enabled = account.get("status") == "enabled"
         policies = frozenset(filter(None, (account.get("policyName") or "").split(",")))
         valid = enabled and wanted.policies is not None and self.opens(wanted.access_key, self.secrets[wanted.access_key])
-        return User(enabled=enabled, policies=policies, secret_valid=valid)
+        return User(enabled=enabled, policies=policies, secret_valid=valid, tracked=is_tracked(account))
 
     def opens(self, access_key: str, secret_key: str) -> bool:
         """Whether the server takes a request that is signed with the key, allowed or not."""
@@ -257,6 +269,8 @@ class MinioSettings:
             self.admin.user_add(step.name, self.secrets[step.name])
         elif step.action == SET_USER_POLICIES:
             self.set_user_policies(next(user for user in wanted.users if user.access_key == step.name))
+        elif step.action == TRACK_USER:
+            self.admin.group_add(TRACKED, [step.name])  # type: ignore[arg-type]
         elif step.action == REMOVE_USER:
             self.admin.user_remove(step.name)
         else:
@@ -309,6 +323,10 @@ class MinioSettings:
         else:
             account = json.loads(self.admin.user_list())[user.access_key]
             self.admin.detach_policy((account.get("policyName") or "").split(","), user=user.access_key)
+
+
+def is_tracked(account: t.Mapping[str, t.Any]) -> bool:
+    return TRACKED in (account.get("memberOf") or ())
 
 
 def target_name(endpoint: str, access_key: str) -> str:

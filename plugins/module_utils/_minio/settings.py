@@ -24,8 +24,11 @@ REMOVE_POLICY = "remove_policy"
 SET_USER = "set_user"
 SET_USER_POLICIES = "set_user_policies"
 REMOVE_USER = "remove_user"
+TRACK_USER = "track_user"
 
 RULE_ID = "platform"
+# The group, without any policy, of the users that are removed when they are no longer listed.
+TRACKED = "platform-listed"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -75,6 +78,7 @@ class User:
     enabled: bool
     policies: frozenset[str]
     secret_valid: bool = False
+    tracked: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -83,6 +87,7 @@ class WantedUser:
 
     access_key: str
     policies: frozenset[str] | None
+    tracked: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -161,6 +166,8 @@ def steps(wanted: Wanted, seen: Seen) -> list[Step]:
             found.append(Step(SET_USER, user.access_key, "disabled", "enabled"))
         elif not account.secret_valid:
             found.append(Step(SET_USER, user.access_key, "another secret key", "the given secret key"))
+        if user.tracked and not (account and account.tracked):
+            found.append(Step(TRACK_USER, user.access_key, "unmarked", "marked"))
         policies = account.policies if account else frozenset()
         if policies != user.policies:
             found.append(Step(SET_USER_POLICIES, user.access_key, _names(policies), _names(user.policies)))

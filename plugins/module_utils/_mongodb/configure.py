@@ -96,7 +96,7 @@ class MongodbSettings:
             try:
                 primary = self.configure_set()
                 nodes = self.poll()
-                wanted = self.wanted_content(nodes)
+                wanted = self.wanted_content(nodes, primary)
                 changes = core.content_steps(wanted, self.seen_content(wanted, primary) if primary else core.Content())
                 compatibility: Document = {}
                 if self.params["feature_compatibility"] and primary:
@@ -243,19 +243,27 @@ class MongodbSettings:
 
     # Roles, users, indexes, profilers
 
-    def wanted_content(self, nodes: t.Mapping[str, replica_set.Node]) -> core.Content:
+    def wanted_content(self, nodes: t.Mapping[str, replica_set.Node], primary: str) -> core.Content:
         def pairs(roles: t.Sequence[Document]) -> frozenset[core.Name]:
             return frozenset((role["db"], role["role"]) for role in roles)
 
         def present(item: Document) -> bool:
             return bool(item["state"] == "present")
 
+        tracked = self.params["tracked"]
+        users: dict[core.Name, core.User | None] = {}
+        if primary and tracked is not None:
+            marked = {"usersInfo": {"forAllDBs": True}, "filter": {f"customData.{core.TRACKED}": True}}
+            users = {(one["db"], one["user"]): None for one in self.servers.command(primary, marked)["users"]}
+        for item in self.params["users"]:
+            user = core.User(pairs(item["roles"]), True, item["name"] in (tracked or ()))
+            users[item["database"], item["name"]] = user if present(item) else None
         return core.Content(
             roles={
                 (item["database"], item["name"]): core.Role(core.normal_privileges(item["privileges"]), pairs(item["roles"])) if present(item) else None
                 for item in self.params["roles"]
             },
-            users={(item["database"], item["name"]): core.User(pairs(item["roles"]), True) if present(item) else None for item in self.params["users"]},
+            users=users,
             indexes={
                 (f"{item['database']}.{item['collection']}", item["name"]): core.index_of(index_document(item)) if present(item) else None
                 for item in self.params["indexes"]
@@ -290,9 +298,10 @@ class MongodbSettings:
         found = self.servers.command(primary, {"usersInfo": {"user": key[1], "db": key[0]}})["users"]
         if not found:
             return None
-        password = self.passwords[key]
+        password = self.passwords.get(key) or ""
         valid = bool(password) and self.servers.opens(primary, key[1], password, key[0])
-        return core.User(frozenset((role["db"], role["role"]) for role in found[0]["roles"]), valid)
+        tracked = core.TRACKED in found[0].get("customData", {})
+        return core.User(frozenset((role["db"], role["role"]) for role in found[0]["roles"]), valid, tracked)
 
     def seen_indexes(self, collection: str, primary: str) -> list[tuple[str, core.Index]]:
         database, _dot, name = collection.partition(".")
@@ -328,7 +337,13 @@ class MongodbSettings:
                 fields.update(pwd=self.passwords[where, what], mechanisms=["SCRAM-SHA-256"])
             if step.action != core.SET_PASSWORD and user:
                 fields["roles"] = [{"role": role, "db": db} for db, role in sorted(user.roles)]
+            if step.action == core.CREATE_USER and user and user.tracked:
+                fields["customData"] = {core.TRACKED: True}
             self.write(primary, fields, where)
+        elif step.action == core.TRACK_USER:
+            (found,) = self.servers.command(primary, {"usersInfo": {"user": what, "db": where}})["users"]
+            data = {**found.get("customData", {}), core.TRACKED: True}
+            self.write(primary, {"updateUser": what, "customData": data}, where)
         elif step.action == core.REMOVE_USER:
             self.write(primary, {"dropUser": what}, where)
         elif step.action == core.CREATE_INDEX:

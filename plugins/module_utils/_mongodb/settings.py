@@ -27,12 +27,15 @@ CREATE_USER = "create_user"
 SET_PASSWORD = "set_password"
 SET_USER_ROLES = "set_user_roles"
 REMOVE_USER = "remove_user"
+TRACK_USER = "track_user"
 CREATE_INDEX = "create_index"
 REMOVE_INDEX = "remove_index"
 SET_PROFILER = "set_profiler"
 GROW_OPLOG = "grow_oplog"
 SET_COMPATIBILITY = "set_feature_compatibility"
 
+# The key in the customData of a user that is removed when it is no longer listed.
+TRACKED = "listed_in_mongodb_users"
 # MB. https://www.mongodb.com/docs/manual/reference/command/replSetResizeOplog/
 MIN_OPLOG = 990
 # What an index is compared by. https://www.mongodb.com/docs/manual/reference/command/createIndexes/
@@ -73,6 +76,7 @@ class User:
 
     roles: frozenset[Name]
     password_valid: bool = False
+    tracked: bool = False
 
 
 @dataclasses.dataclass(frozen=True)
@@ -144,6 +148,8 @@ def content_steps(wanted: Content, seen: Content) -> list[Step]:
                 found.append(Step(SET_PASSWORD, names([key]), "another password", "the given password"))
             if account.roles != user.roles:
                 found.append(Step(SET_USER_ROLES, names([key]), names(account.roles), names(user.roles)))
+            if user.tracked and not account.tracked:
+                found.append(Step(TRACK_USER, names([key]), "unmarked", "marked"))
     for (collection, name), index in wanted.indexes.items():
         present = seen.indexes.get((collection, name))
         if index is None:

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+import dataclasses
+import secrets
 import ssl
 import time
 import traceback
@@ -15,6 +17,7 @@ from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.absent import absent
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import SettingsError, diff
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.settings import (
+    MARK,
     SET_PASSWORD,
     SET_USER,
     SYSTEM,
@@ -27,6 +30,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.setti
     WantedUser,
     invalid_names,
     steps,
+    with_marks,
 )
 
 try:
@@ -160,18 +164,24 @@ class Neo4jSettings:
             edition = self.ask(driver, COMPONENTS, self.params["database"])[0]["edition"]
             if edition != self.params["edition"]:
                 raise SettingsError(f"{member} runs the {edition} edition, wanted is {self.params['edition']}. The image and the edition do not fit.")
-            changes = steps(self.wanted, self.seen(member, driver), self.enterprise)
+            wanted, tracked = self.wanted, self.params["tracked"]
+            rows = self.ask(driver, "SHOW USERS", SYSTEM) if wanted.users or tracked is not None else []
+            if tracked is not None:
+                users = with_marks(wanted.users, tracked, [row["user"] for row in rows])
+                wanted = dataclasses.replace(wanted, users=users)
+            changes = steps(wanted, self.seen(member, driver, wanted.users, rows), self.enterprise)
         # The administrator's own password comes last: the steps before it run on the login that is known to work.
         return password, changes + first
 
-    def seen(self, member: str, driver: neo4j.Driver) -> Seen:
-        wanted = {user.name: user for user in self.wanted.users}
+    def seen(self, member: str, driver: neo4j.Driver, named: t.Sequence[WantedUser], rows: list[neo4j.Record]) -> Seen:
+        wanted = {user.name: user for user in named}
         users = {}
-        for row in self.ask(driver, "SHOW USERS", SYSTEM) if wanted else ():
+        for row in rows:
             user = wanted.get(row["user"])
             if user is not None:
                 # A suspended user (Enterprise) is left so: somebody has locked it out, and its password cannot be tested.
-                valid = not user.present or bool(row["suspended"]) or self.opens(member, user.name, self.passwords[user.name])
+                untested = not user.present or bool(row["suspended"]) or user.name.startswith(MARK)
+                valid = untested or self.opens(member, user.name, self.passwords[user.name])
                 users[user.name] = User(valid, None if row["roles"] is None else frozenset(row["roles"]), bool(row["passwordChangeRequired"]))
         database = self.params["database"]
         constraints = {row["name"]: schema_seen(row) for row in self.ask(driver, CONSTRAINTS, database)}
@@ -190,7 +200,8 @@ class Neo4jSettings:
         if step.system:
             parameters["name"] = step.name
             if step.action == SET_USER:
-                parameters["password"] = self.passwords[step.name]
+                is_mark = step.name.startswith(MARK)
+                parameters["password"] = secrets.token_urlsafe(32) if is_mark else self.passwords[step.name]
         self.ask(driver, step.statement, SYSTEM if step.system else self.params["database"], **parameters)
 
 

@@ -28,6 +28,9 @@ SET_PASSWORD = "ALTER USER $name SET PASSWORD $password CHANGE NOT REQUIRED"
 # Every user has it, and nobody can lose it (Operations manual, "Manage roles").
 PUBLIC = "PUBLIC"
 UNIQUE = "UNIQUENESS"
+# Neo4j stores no comment on a user. So a second user, with this before the name and a password that nobody has, marks
+# one that is removed when it is no longer listed. No listed name has a dot.
+MARK = "listed."
 # What may stand between backticks in a statement. Cypher has no parameters for labels, properties and names of the schema.
 NAME = re.compile(r"[A-Za-z][A-Za-z0-9_]{0,62}")
 
@@ -102,6 +105,18 @@ def invalid_names(wanted: Wanted) -> list[str]:
             words = [name, *([schema.label, *schema.properties] if schema else [])]
             found += [f"{word!r} in {what} {name}" for word in words if not NAME.fullmatch(word)]
     return found
+
+
+def with_marks(users: t.Sequence[WantedUser], tracked: t.Container[str], there: t.Iterable[str]) -> list[WantedUser]:
+    """Adds the marks of the ``tracked`` users, and the removal of marked users that are no longer listed.
+
+    The marks come last, so that an interrupted removal is repeated.
+    """
+    marked = {name.removeprefix(MARK) for name in there if name.startswith(MARK)}
+    present = {user.name for user in users if user.present and user.name in tracked}
+    unlisted = [WantedUser(name, present=False) for name in sorted(marked - {user.name for user in users})]
+    marks = [WantedUser(MARK + name, present=name in present) for name in sorted(marked | present)]
+    return [*users, *unlisted, *marks]
 
 
 def steps(wanted: Wanted, seen: Seen, enterprise: bool) -> list[Step]:

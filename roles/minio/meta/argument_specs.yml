@@ -145,7 +145,8 @@ argument_specs:
         elements: dict
         description: >-
           Users, each by default with the policy of its name. These are C(api) and C(pipeline) with the example application, C(platform-probe) without
-          C(pipeline), and C(backup) if there is a group C(backup). One that is not named is left alone.
+          C(pipeline), and C(backup) if there is a group C(backup).
+          Deleting an entry that you have added removes its user.
         options:
           access_key:
             type: str

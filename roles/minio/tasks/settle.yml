@@ -13,6 +13,7 @@
     policies: "{{ minio_policies + __minio_apps | map(attribute='policy') | list + __minio_people.policies }}"
     users: "{{ minio_users + __minio_apps | map(attribute='user') | list + __minio_people.users
       + __platform_ended_logins | map('community.general.dict_kv', 'access_key') | map('combine', {'state': 'absent'}) | list }}"
+    tracked: "{{ minio_users | map(attribute='access_key') | reject('in', __platform_own_logins) | list }}"
   delegate_to: localhost
   environment: "{{ __platform_tunnel_environment }}"
   become: false

@@ -201,7 +201,8 @@ argument_specs:
         elements: dict
         description: >-
           Users. By default C(admin), C(backup) (reads all) if there is a group C(backup), and with the example API C(api) (reads and writes the database)
-          and C(applier) (reads the outbox). Without that API there is C(platform-probe). One that is not named is left alone.
+          and C(applier) (reads the outbox). Without that API there is C(platform-probe).
+          Deleting an entry that you have added removes its user.
         options:
           name:
             type: str

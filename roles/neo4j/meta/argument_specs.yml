@@ -83,7 +83,8 @@ argument_specs:
         type: list
         elements: dict
         description:
-          - Users beside the administrator and those of applications. One that is not named is left alone.
+          - Users beside the administrator and those of applications.
+          - Deleting an entry that you have added removes its user.
           - With the outbox the default is C(api) (role C(reader)) and C(applier) (role C(architect)). Without it there is none.
           - Community has no roles. Each of its users may do everything, and a name of its own only lets a password be changed alone.
         options:

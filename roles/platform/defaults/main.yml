@@ -143,6 +143,8 @@ __platform_other_login: "{{ {'a': '_b', 'b': ''}[platform_logins] }}"
 # Names of logins that end. Members that have not been changed yet may still need them, and a run of one tier knows nothing of the others'.
 __platform_ended_logins: "{{ ['api', 'pipeline', 'applier'] | product([__platform_other_login]) | map('join')
   if platform_other_logins == 'removed' and rollout.plan.changes | default(1) == 0 and rollout.plan.tiers | length > 1 else [] }}"
+# The default users of the stores. They are never removed for a missing entry, since a rotation lists one of two logins.
+__platform_own_logins: [admin, backup, platform-probe, api, api_b, pipeline, pipeline_b, applier, applier_b]
 # Whether Neo4j is a copy of the example API's outbox in MongoDB. Otherwise applications write to it directly.
 __platform_outbox: "{{ 'applier' in __platform_catalog }}"
 # Settings of the data tiers that their clients need, as the first member has them.

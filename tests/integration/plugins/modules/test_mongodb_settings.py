@@ -392,3 +392,19 @@ def test_the_only_member_follows_its_new_address(servers, way, tmp_path, monkeyp
     assert servers.settle(0)["changed"] == (way == "rollout")
     with servers.client("api", SECRET) as client:
         assert list(client.platform.notes.find()) == [{"_id": 1}] and list(servers.config()) == [member.host]
+
+
+def test_only_a_user_that_was_listed_goes_with_its_entry(servers: Set):
+    servers.add()
+    servers.settle(0)
+    users = [*USERS, {"name": "reports", "database": "shop", "password": SECRET}]
+    with servers.client("admin", USERS[0]["password"]) as client:
+        client.admin.command("updateUser", "api", customData={"team": "a"})
+        marked = servers.settle(0, users=users, tracked=["api", "reports"])
+        assert names(marked) == ["track_user api@admin", "create_user reports@shop"]
+        assert client.admin.command("usersInfo", "api")["users"][0]["customData"]["team"] == "a"
+        assert not servers.settle(0, users=users, tracked=["api", "reports"])["changed"]
+        assert not servers.settle(0, users=[])["changed"]
+        servers.settle(0, users=[], tracked=[])
+        left = client.admin.command("usersInfo", {"forAllDBs": True})["users"]
+        assert sorted(user["user"] for user in left) == ["admin", "applier"]

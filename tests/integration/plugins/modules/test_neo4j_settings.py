@@ -73,6 +73,7 @@ class Server:
             platform_leaf_key=leaf.key.read_text(),
             neo4j_password=PASSWORD,
             neo4j_memory_mib=512,
+            **{"__neo4j_version": "0"},
             neo4j_jvm_options=["-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"],
         )
         top = {"release/config": "etc/platform", "live": "live"}
@@ -312,3 +313,14 @@ def test_queries_reach_no_file_and_no_address(server: Server, authority: t.Any, 
     with server.driver(authority.file, "neo4j", PASSWORD) as driver, pytest.raises(Neo4jError) as caught:
         driver.execute_query("LOAD CSV FROM $source AS line RETURN line", source=source, database_="neo4j")
     assert re.search("allow_csv_import_from_file_urls|blocked|access to", str(caught.value), re.IGNORECASE)
+
+
+def test_only_a_user_that_was_listed_goes_with_its_entry(server, authority, settle):
+    listed, other = ({"name": name, "password": PLAIN} for name in ("reports", "by_hand"))
+    actions(settle(users=[listed, other]))
+    assert len(actions(settle(users=[listed], tracked=["reports"]))) == 1
+    assert actions(settle(users=[listed], tracked=["reports"])) == actions(settle()) == []
+    assert lets_in(server, authority, "reports", PLAIN) and not lets_in(server, authority, "listed.reports", PLAIN)
+    assert len(actions(settle(tracked=[]))) == 2
+    assert actions(settle(tracked=[])) == []
+    assert [lets_in(server, authority, name, PLAIN) for name in ("reports", "by_hand")] == [False, True]
