@@ -56,27 +56,34 @@ def thinned(rules: Rules, limits: Rules) -> Rules:
     return found
 
 
-def present_of(times: t.Sequence[float]) -> float:
-    """The time from which the ages before a pause count, since it may be a jump of the clock. The newest is first."""
-    for later, earlier in itertools.pairwise(times):
-        if times[0] - later >= PAUSE:
-            break
-        if later - earlier > PAUSE:
+def present_of(times: t.Sequence[float], is_patient: bool) -> float:
+    """The time from which the ages before a pause count, since it may be a jump of the clock. The newest is first.
+
+    If it ``is_patient``, a pause counts only once the backups after it have lasted as long.
+    """
+    for index, (later, earlier) in enumerate(itertools.pairwise(times)):
+        # A gap that the rules have left has another one before it.
+        is_sudden = index + 2 < len(times) and earlier - times[index + 2] <= PAUSE
+        if later - earlier > PAUSE and times[0] - later < (later - earlier if is_patient and is_sudden else PAUSE):
             return earlier
     return times[0]
 
 
+def ages_of(snapshots: t.Sequence[Snapshot], is_patient: bool) -> dict[Snapshot, float]:
+    present = present_of([one.time for one in snapshots], is_patient)
+    return {one: (present if one.time <= present else snapshots[0].time) - one.time for one in snapshots}
+
+
 def kept(snapshots: t.Sequence[Snapshot], rules: Rules) -> set[Snapshot]:
     """`snapshots` has the newest first."""
-    present = present_of([one.time for one in snapshots])
-    ages = {one: (present if one.time <= present else snapshots[0].time) - one.time for one in snapshots}
-    found = {one for one in snapshots if ages[one] <= rules["all_hours"] * HOUR}
+    recent, ages = ages_of(snapshots, is_patient=False), ages_of(snapshots, is_patient=True)
+    found = {one for one in snapshots if recent[one] <= rules["all_hours"] * HOUR}
     longest = max(rules[name] for name in PERIODS) * DAY
     found |= {one for one in former_data.last_ones(snapshots) if ages[one] < longest}
     for name, period in PERIODS.items():
         last = ""
         for one in snapshots:
-            if ages[one] >= rules[name] * DAY:
+            if (recent if name == "hourly_days" else ages)[one] >= rules[name] * DAY:
                 continue
             # The snapshots of one moment belong to one period, however long each has taken.
             date = one.end if MOMENT in dict(one.tags) else one.time

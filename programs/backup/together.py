@@ -43,6 +43,8 @@ class Part(t.NamedTuple):
     moment: float
     names: list[str]
     position: t.Sequence[int] = ()
+    # Its buckets without versions that may have changed after the moment.
+    inexact: t.Sequence[str] = ()
 
 
 def demand_backup(state: Json) -> Json:
@@ -175,14 +177,15 @@ class Together:
             if manifest.get("failed") and names:
                 raise Failure("INCOMPLETE", manifest["failed"])
             held = optional(system, "names_of", manifest)
+            inexact = [name for name in manifest.get("inexact", ()) if not names or name in names]
             # A snapshot's tag has three decimals.
-            part = Part(round(manifest["to"], 3), [name for name in names if held is None or name in held])
+            part = Part(round(manifest["to"], 3), [name for name in names if held is None or name in held], (), inexact)
             self.parts[tier].set_result(part)
             meeting.ended.wait()
             self.progress(tier, "storing the copy in the repository")
             if self.purpose == RESTORE:
                 return {epochs.REPLACED: "1"}
-            return cuts.tags_of(meeting, [tier] if manifest.get("failed") else []) if is_moment else {}
+            return cuts.tags_of(meeting, [tier] if manifest.get("failed") or inexact else []) if is_moment else {}
 
         stored = functools.partial(self.end_store, tier, is_stored=True)
         state = back_up(self.settings, tier, self.purpose == SCHEDULE, names, collected, Cut(meeting, tier), stored)
@@ -198,7 +201,8 @@ class Together:
                 point["moments"][tier], point["data"][tier] = part.moment, part.names
                 if part.position:
                     point["positions"][tier] = list(part.position)
-        point["time"], point["loose"] = meeting.time + meeting.seconds, meeting.loose
+        inexact = [tier for tier in point["data"] if self.parts[tier].result().inexact and tier not in meeting.loose]
+        point["time"], point["loose"] = meeting.time + meeting.seconds, [*meeting.loose, *inexact]
         return point
 
 
@@ -216,6 +220,8 @@ def back_up_all(settings: Settings, tiers: t.Sequence[str]) -> dict[str, Json]:
         point, states = work.take(), work.states
         for tier in [tier for tier in point["loose"] if states[tier].get("kept")]:
             cause = "; ".join(point["notes"]) or "it cannot be copied within backup_max_pause"
+            if not work.parts[tier].exception() and (changed := work.parts[tier].result().inexact):
+                cause = f"{', '.join(changed)} has no versioning, and has changed"
             states[tier]["notes"] = [*states[tier]["notes"], f"It is not at one moment with the others: {cause}"]
     return {tier: states.get(tier) or back_up(settings, tier, defers=True) for tier in tiers}
 

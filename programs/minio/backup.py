@@ -155,6 +155,8 @@ def collect(config: Json, ca_file: str, home: pathlib.Path, previous: Json | Non
         try:
             with contextlib.closing(Index(home, bucket)) as index:
                 unreadable = fetch.fetch(connect(config, ca_file), index, until)
+                if until != moment and bucket != config["ledger"] and index.has_changed_since(moment):
+                    manifest.setdefault("inexact", []).append(bucket)
         except s3.Refused as exc:
             if exc.status != 404 or bucket not in manifest["discovered"]:
                 raise

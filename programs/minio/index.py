@@ -11,11 +11,13 @@ from __future__ import annotations
 import concurrent.futures
 import hashlib
 import itertools
+import json
 import math
 import pathlib
 import sqlite3
 import time
 import typing as t
+from urllib.parse import parse_qs
 
 from .s3 import Client, Version
 
@@ -40,7 +42,10 @@ class Stored(t.NamedTuple):
     written: int
 
     def is_copy_of(self, version: Version) -> bool:
-        return (self.modified, self.etag) == (version.modified, version.etag)
+        if (self.modified, self.etag) != (version.modified, version.etag):
+            return False
+        tags = parse_qs(json.loads(self.headers).get("x-amz-tagging", ""), keep_blank_values=True)
+        return version.tags is None or tags == parse_qs(version.tags, keep_blank_values=True)
 
 
 def is_path(name: str) -> bool:
@@ -63,6 +68,7 @@ class Index:
 
     def __init__(self, home: pathlib.Path, bucket: str) -> None:
         self.home, self.bucket = home, bucket
+        self.removed = 0
         file_of(home, bucket).parent.mkdir(exist_ok=True)
         self.db = sqlite3.connect(file_of(home, bucket))
         self.db.execute(f"CREATE TABLE IF NOT EXISTS objects ({', '.join(Stored._fields)}, PRIMARY KEY (key), UNIQUE (file))")
@@ -85,7 +91,7 @@ class Index:
             is_newer = moment < version.modified <= moment + time.monotonic() - began + MISDATED
             # Of two versions with the same time, the newer one comes first.
             if not is_newer and not (known and known.modified >= version.modified):
-                self.db.execute("INSERT OR REPLACE INTO listed VALUES (?, ?, ?, ?, ?, ?)", version)
+                self.db.execute("INSERT OR REPLACE INTO listed VALUES (?, ?, ?, ?, ?, ?, ?)", version)
         self.db.execute("DELETE FROM listed WHERE deleted")
 
     def all_listed(self) -> t.Iterator[Version]:
@@ -112,6 +118,12 @@ class Index:
 
     def remove(self, key: str) -> None:
         self.db.execute("DELETE FROM objects WHERE key = ?", (key,))
+        self.removed += 1
 
     def remove_unlisted(self) -> None:
-        self.db.execute("DELETE FROM objects WHERE key NOT IN (SELECT key FROM listed)")
+        self.removed += self.db.execute("DELETE FROM objects WHERE key NOT IN (SELECT key FROM listed)").rowcount
+
+    def has_changed_since(self, moment: float) -> bool:
+        """Whether a fetch has met a later write, or a deletion, which has no date in a bucket without versions."""
+        later = "SELECT 1 FROM objects JOIN listed USING (key) WHERE listed.modified > ? OR listed.etag != objects.etag"
+        return bool(self.removed or self.db.execute(later, (moment,)).fetchone())

@@ -48,6 +48,7 @@ class Version(t.NamedTuple):
     etag: str
     size: int
     deleted: bool
+    tags: str | None = None  # as in a query; None if the server does not list them
 
 
 @dataclasses.dataclass(frozen=True)
@@ -72,6 +73,7 @@ def version_of(entry: ElementTree.Element) -> Version:
         etag=fields.get("ETag", ""),
         size=int(fields.get("Size") or 0),
         deleted=entry.tag.endswith("DeleteMarker"),
+        tags=fields.get("UserTags", "" if "UserMetadata" in fields else None),
     )
 
 
@@ -139,7 +141,8 @@ class Client:
 
     def versions(self, bucket: str, prefix: str = "") -> t.Iterator[Version]:
         """In a bucket without versioning, each object has one."""
-        query = {"versions": "", "encoding-type": "url", **({"prefix": prefix} if prefix else {})}
+        # `metadata` is MinIO's own. It lists the tags, whose change leaves an object's date and ETag as they are.
+        query = {"versions": "", "metadata": "true", "encoding-type": "url", **({"prefix": prefix} if prefix else {})}
         while True:
             page = ElementTree.fromstring(self.read(Request("GET", bucket, query)))
             yield from (version_of(entry) for entry in page if entry.tag.endswith(("}Version", "}DeleteMarker")))

@@ -1,8 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """`access: all` on a real MinIO with one drive: its rights, and the backups of the buckets that it creates."""
 
+import contextlib
 import io
 import json
+import pathlib
+import time
 import types
 
 import minio
@@ -15,6 +18,7 @@ from minio.commonconfig import COMPLIANCE, ENABLED, Filter, Tags
 from minio.credentials import StaticProvider
 from minio.lifecycleconfig import Expiration, LifecycleConfig, Rule
 from minio.objectlockconfig import DAYS, ObjectLockConfig
+from module_fixtures import run_module  # noqa: F401 -- a fixture
 from store_servers import REPOSITORY, MinIO
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._minio.settings import normal_policy
@@ -23,6 +27,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.des
 from ansible_collections.novacorrente.platform.programs.backup_base.containers import Scratch
 from ansible_collections.novacorrente.platform.programs.copies.source import Source
 from ansible_collections.novacorrente.platform.programs.copies.stores import serve_buckets
+from ansible_collections.novacorrente.platform.programs.minio import backup
+from ansible_collections.novacorrente.platform.programs.minio.index import Index
 
 pytestmark = pytest.mark.servers
 PUBLIC = {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::gold/*"}
@@ -139,3 +145,48 @@ def test_a_copy_has_the_buckets_that_the_application_may_use(host, access, bucke
         assert [bucket.name for bucket in client.list_buckets()] == buckets
         if access == "all":
             assert client.get_object("gold", "a").data == b"text"
+
+
+def test_a_backup_sees_changed_tags_and_late_changes_without_versions(host, tmp_path):
+    server, home = host.server, tmp_path / "set"
+    home.mkdir()
+
+    def collect(ahead=60):
+        manifest = backup.collect(server.config, server.ca_file, home, None, time.time() + ahead)
+        with contextlib.closing(Index(home, "shop")) as index:
+            return index.stored("a"), manifest.get("inexact")
+
+    for bucket in ("shop", "plain", "ledger"):
+        put(server.client, bucket)
+    assert collect()[1] is None
+    tags = Tags.new_object_tags()
+    tags.update({"kind of": "a+b c", "empty": ""})
+    server.client.set_object_tags("shop", "a", tags)
+    tagged = collect()[0]
+    assert json.loads(tagged.headers)["x-amz-tagging"] == "empty=&kind%20of=a%2Bb%20c"
+    assert collect()[0] == tagged
+    server.client.delete_object_tags("shop", "a")
+    assert "x-amz-tagging" not in collect()[0].headers
+
+    assert collect(ahead=-600)[1] == ["plain"]
+    server.client.remove_object("plain", "a")
+    assert [collect()[1], collect()[1]] == [["plain"], None]
+
+
+def test_only_a_user_that_was_listed_goes_with_its_entry(host, run_module):  # noqa: F811
+    server = host.server
+    login = {"endpoints": server.config["members"], **server.login}
+    login["ca_certificate"] = pathlib.Path(server.ca_file).read_text()
+
+    def changes(**wanted):
+        return [text.partition(":")[0] for text in run_module("minio_settings", **login, **wanted)["actions"]]
+
+    users = [{"access_key": "reports", "secret_key": "key-of-reports", "policies": ["readwrite"]}]
+    assert "track_user reports" in changes(users=users, tracked=["reports"])
+    trust = urllib3.PoolManager(ca_certs=server.ca_file)
+    put(minio.Minio(login["endpoints"][0], "reports", "key-of-reports", http_client=trust), "plain")
+    assert changes(users=users, tracked=["reports"]) == changes() == []
+    # The user `backup` has no mark.
+    assert changes(tracked=[]) == ["remove_user reports"]
+    assert changes(tracked=[]) == []
+    assert "track_user reports" in changes(users=users, tracked=["reports"])

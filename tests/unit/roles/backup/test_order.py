@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import dataclasses
+import datetime
 
 import pytest
 from backup_program import NOW, code, part, settings_in
@@ -99,6 +100,17 @@ def test_a_jump_of_the_clock_removes_no_history(times, now):
     found = history()
     removed = retention_rules.outdated(continued(found, *times), RULES, NOW + now)
     assert len(set(removed) & set(found)) <= 1
+
+
+@pytest.mark.parametrize(("ahead", "nights", "is_kept"), [(YEAR, 40, True), (10 * DAY, 9, True), (10 * DAY, 12, False)])
+def test_a_clock_that_stays_ahead_removes_no_day_for_as_long_as_it_has_jumped(ahead, nights, is_kept):
+    found = before = history()
+    for begin in range(ahead, ahead + nights * DAY, DAY):
+        found = continued(found, *range(begin, begin + DAY, HOUR))
+        removed = set(retention_rules.outdated(found, RULES, NOW + begin + DAY))
+        found = [one for one in found if one not in removed]
+    days, days_before = ({datetime.date.fromtimestamp(one.time) for one in some} for some in (found, before))
+    assert (days_before <= days) == is_kept
 
 
 def test_a_misdated_snapshot_goes_once_later_ones_cover_the_daily_period():
