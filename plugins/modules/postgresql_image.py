@@ -55,6 +55,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+missing:
+  description: The extensions that the image lacks.
+  returned: when the image is refused
+  type: list
+  elements: str
 used:
   description: The extensions that the member has, each with its databases.
   returned: success
@@ -84,7 +89,7 @@ def main() -> None:
         module.fail_json(msg=f"The extensions of postgresql_image cannot be listed: {exc}")
     refusal = image.refusal(available, wanted, used)
     if refusal:
-        module.fail_json(msg=refusal)
+        module.fail_json(msg=refusal, missing=sorted({*wanted, *used} - available))
     module.exit_json(changed=False, used=used)
 
 

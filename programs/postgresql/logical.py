@@ -21,6 +21,8 @@ SELECT set_config('search_path', string_agg(quote_ident(nspname), ',' ORDER BY n
 TRANSFER = """
 set -euo pipefail
 PATH=$1:$PATH source=$2 server=$3 target=$4 schemas=$5
+# Without it, TimescaleDB's hypertables arrive with no error, and then refuse rows. Other servers ignore it.
+export PGOPTIONS="${PGOPTIONS:-} -c timescaledb.restoring=on"
 dump() { pg_dump --no-password --dbname="$source" "$@"; }
 dump --format=custom --section=pre-data --create | pg_restore --no-password --exit-on-error --create --dbname="$server"
 dump --section=data | { sed --unbuffered "/^SELECT pg_catalog.set_config('search_path'/Q"; cat; } |

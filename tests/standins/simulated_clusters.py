@@ -339,6 +339,7 @@ class ClusterWorld(World):
         return {}
 
     on_minio_settings = on_mongodb_settings = on_neo4j_settings = on_postgresql_settings = on_cleanup = on_settings
+    on_postgresql_image = on_settings
 
     def on_redis_failover(self, _host, dry, member, **_):
         return self.cluster.hand_over(member, dry)

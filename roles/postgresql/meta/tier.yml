@@ -98,6 +98,9 @@ gate:
     - {code: PG_ASYNCHRONOUS, fixed: true}
     - {code: PG_PENDING_RESTART, fixed: true}
     - {code: PG_PAUSED, refuses: true, advice: "Run `docker exec postgresql-server-1 patronictl resume` on a member, and run again."}
+    - code: PG_EXTENSION_MISSING
+      refuses: true
+      advice: Roll back only the application, with `corrente rollback APP`, or drop those extensions first.
     - {code: PG_TWO_PRIMARIES, refuses: true, advice: &recovery See docs/runbooks/postgresql-recovery.md.}
     - {code: PG_FOREIGN_DATA, refuses: true, advice: *recovery}
     - {code: PG_ETCD_SPLIT, refuses: true, advice: *recovery}

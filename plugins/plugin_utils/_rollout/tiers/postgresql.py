@@ -2,9 +2,29 @@
 
 from __future__ import annotations
 
-from ....module_utils._gate.contract import FORCED
+from ....module_utils._gate.contract import FAIL, FORCED, PREFLIGHT
+from ..calls.requests import ask
+from ..desired.adoption import images_of
+from ..steps import steps
 from ..steps.context import settings_of
 from .member import Calls, Hook, Member, configure, gate
+
+
+def gate_with_extensions(member: Member) -> Calls:
+    """Asks the gate. Before a rollback it first checks that the old image has the extensions that are in use."""
+    run, step = member.context.run, member.at.step
+    if run.back_to and isinstance(step, steps.Gate) and step.phase == PREFLIGHT:
+        members = [run.staged(member.tier, host) for host in run.present(member.tier)]
+        old = {image for told in members for image in images_of(told, told.get("release", ""))}
+        own = run.staged(member.tier, member.host)
+        for image in sorted(old.difference(images_of(own, own.get("current", "")))):
+            arguments = {**member.options("main", "postgresql_image"), "image": image, "extensions": []}
+            answer = yield from ask(member.call("postgresql_image", arguments))
+            if missing := answer.result.get("missing"):
+                text = f"The old image lacks extensions that the databases use: {', '.join(missing)}."
+                reason = {"code": "PG_EXTENSION_MISSING", "key": "PG_EXTENSION_MISSING", "verdict": FAIL, "text": text}
+                return {"verdict": FAIL, "reasons": [reason]}
+    return (yield from gate("postgresql_gate")(member))
 
 
 def drain(member: Member) -> Calls:
@@ -39,7 +59,7 @@ def configure_new(member: Member) -> Calls:
 
 
 HOOKS: dict[str, Hook] = {
-    "gate": gate("postgresql_gate"),
+    "gate": gate_with_extensions,
     "drain": drain,
     "undrain": undrain,
     "settle": configure("postgresql_settings"),

@@ -197,3 +197,20 @@ def test_it_finds_a_hook_that_does_nothing(monkeypatch, tier, hook, broken):
     monkeypatch.setitem(hooks.HOOKS[tier], hook, nothing)
     with pytest.raises(Broken, match=broken):
         simulate(tier, RESTART)
+
+
+@pytest.mark.parametrize("missing", [[], ["postgis"]])
+def test_a_rollback_needs_the_extensions_that_are_in_use(missing):
+    world, asked = world_of("postgresql"), set()
+
+    def check(_host, _dry, image, **_):
+        asked.add(image)
+        return {"failed": True, "missing": missing} if missing else {}
+
+    world.on_postgresql_image = check
+    for node in world.cluster.nodes.values():
+        images = {"release_images": {"old": ["postgresql:gis"], "older": ["postgresql:plain"]}}
+        node.history = lambda history=node.history, images=images: {**history(), **images}
+    made, run = attempt(world, ROLLBACK)
+    assert asked == {"postgresql:plain"} and switched(made.made) == ("" if missing else "bca")
+    assert ("the databases use: postgis" in str(run.plan["refused"])) == bool(missing)
