@@ -14,3 +14,4 @@ image_scan_database: ~/.cache/novacorrente/advisories
 image_scan_database_days: 7
 image_scan_update_database: true
 image_scan_alert_hours: 26
+__image_scan_metrics: /var/lib/platform-reports/metrics

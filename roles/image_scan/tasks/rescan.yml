@@ -4,6 +4,9 @@
   ansible.builtin.import_tasks: scan.yml
   vars: {__image_scan_running: true}
 
+- name: Record the scan
+  ansible.builtin.import_tasks: due.yml
+
 - name: Report the result
   run_once: true  # noqa run-once -- no host is asked
   block:

@@ -78,6 +78,7 @@ CASES = {
     "HealingBlocked": (20, {'platform_healing_blocked{reason="quorum"}': 1}, {'platform_healing_blocked{reason="gave_up"}': 1}),
     "HealingGaveUp": one("platform_healing_gave_up", 1, 0),
     "HostDown": one(probe("exporter"), 0, 1, beside={probe("redis"): 0}),
+    "ImageScanMissed": one("platform_image_scan_due_seconds", 0, DAY),
     "InodesFull": one("node_filesystem_files_free", 9, 11, beside={"node_filesystem_files": 100, "node_filesystem_readonly": 0}),
     "JobFailed": one('platform_job_last_success{app="nightly"}', 0, 1),
     "JobMissed": one('platform_job_next_run_timestamp_seconds{app="nightly"}', 0, DAY),
