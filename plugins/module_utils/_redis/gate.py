@@ -347,6 +347,7 @@ def of_sentinels(snapshot: Snapshot, view: View, question: Question) -> t.Iterat
             yield Reason("REDIS_SENTINEL_REPLICAS", WAIT, f"Its Sentinel does not know {', '.join(unknown)}.", sentinel.name, forceable=True)
         if strangers:
             text = f"Its Sentinel has replicas that are no members: {', '.join(strangers)}."
+            text += " Reset the Sentinels as docs/guides/add-or-remove-a-host.md shows."
             yield Reason("REDIS_SENTINEL_REPLICAS", FAIL, text, sentinel.name, forceable=True)
         known = sentinel.replicas.get(question.target)
         if question.phase == AFTER and known is not None and set(DOWN_FLAGS) & set(known.flags):

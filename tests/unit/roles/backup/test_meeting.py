@@ -6,7 +6,7 @@ import contextlib
 
 import pytest
 
-from ansible_collections.novacorrente.platform.programs.backup import cuts
+from ansible_collections.novacorrente.platform.programs.backup import cuts, together
 from ansible_collections.novacorrente.platform.programs.backup_base.meeting import Meeting
 from ansible_collections.novacorrente.platform.programs.backup_base.order import Snapshot
 
@@ -70,3 +70,12 @@ def test_the_tags_of_a_snapshot_have_its_moment():
 @pytest.mark.parametrize("tags", [{}, {"moment": "1"}, {"moment": "1", "loose": "", "log.mongodb": "soon"}])
 def test_other_tags_are_no_moment(tags):
     assert cuts.cut_in(Snapshot("", 0, 1, 1, tags=tuple(tags.items()))) is None
+
+
+@pytest.mark.parametrize(("inexact", "loose"), [([], []), (["plain"], ["minio"])])
+def test_a_bucket_that_has_changed_after_the_pause_makes_the_point_inexact(inexact, loose):
+    meeting, part = Meeting(["minio"], 5), concurrent.futures.Future()
+    meeting.loose = []
+    part.set_result(together.Part(1.0, ["plain"], (), inexact))
+    work = together.Together(None, {"minio": ["plain"]}, together.ROLLOUT, parts={"minio": part})
+    assert work.point_of(meeting, 0)["loose"] == loose

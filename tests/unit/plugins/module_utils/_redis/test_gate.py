@@ -379,3 +379,10 @@ def test_what_a_sentinel_says_is_understood():
     assert fetch.read_sentinel("data1", unknown, None, unknown, unknown, unknown, ADDRESSES).missing
     for answers in ((NOPERM,) * 5, (MASTER_SAID, ["192.0.2.31", "6380"], [REPLICA_SAID], [], NOPERM)):
         assert not fetch.read_sentinel("data1", *answers, ADDRESSES).answered
+
+
+@pytest.mark.parametrize(("down", "persistent", "is_told"), [(3, True, True), (3, False, False), (1, True, False)])
+def test_only_a_queue_without_any_server_is_told_how_to_start_empty(down, persistent, is_told):
+    snapshot = cluster(states={f"data{number + 1}": DOWN for number in range(down)})
+    texts = [reason.text for reason in ask(snapshot, PREFLIGHT, persistent=persistent).reasons]
+    assert any("touch /data/queue.conf" in text for text in texts) == is_told
