@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import typing as t
+
 from ....module_utils._gate.contract import FAIL, FORCED, PREFLIGHT
 from ..calls.requests import ask
 from ..desired.adoption import images_of
@@ -20,7 +22,7 @@ def gate_with_extensions(member: Member) -> Calls:
         for image in sorted(old.difference(images_of(own, own.get("current", "")))):
             arguments = {**member.options("main", "postgresql_image"), "image": image, "extensions": []}
             answer = yield from ask(member.call("postgresql_image", arguments))
-            if missing := answer.result.get("missing"):
+            if missing := t.cast(list[str], answer.result.get("missing")):
                 text = f"The old image lacks extensions that the databases use: {', '.join(missing)}."
                 reason = {"code": "PG_EXTENSION_MISSING", "key": "PG_EXTENSION_MISSING", "verdict": FAIL, "text": text}
                 return {"verdict": FAIL, "reasons": [reason]}
