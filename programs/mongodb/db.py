@@ -32,8 +32,6 @@ class Database:
 
     def __init__(self, client: Client) -> None:
         self.client, self.login = client, client.login
-        self.prefix = f"{STAGING}{secrets.token_hex(3)}-"
-        self.names: set[str] = set()
         server: pymongo.MongoClient[t.Any] = pymongo.MongoClient(self.url(str(client.member.ca_file)), w="majority")
         self.database = server[self.login.database]
         self.database.command("ping")
@@ -72,33 +70,37 @@ class Database:
             if name.startswith(STAGING):
                 self.database.drop_collection(name)
 
-    def stage(self, dump: t.IO[bytes], wanted: str) -> None:
+    def stage(self, dump: t.IO[bytes], wanted: str) -> tuple[str, int]:
+        """Returns the prefix of the loaded collections, and their number."""
+        prefix = f"{STAGING}{secrets.token_hex(3)}-"
         listed = db_archive.collections_in(db_files.buffered(dump))
         source = db_archive.source_of({database for database, _name in listed}, self.login.database, wanted)
         kinds = {name: kind for (database, name), kind in listed.items() if database == source}
         refuse_time_series(kinds)
-        self.names = set(kinds)
         self.client.demand("mongorestore")
         pattern = source.replace("*", r"\*") + ".*"
         words = ["mongorestore", f"--config={CONFIG}", "--archive", "--stopOnError", "--bypassDocumentValidation"]
-        words += [f"--nsInclude={pattern}", f"--nsFrom={pattern}", f"--nsTo={self.login.database}.{self.prefix}*"]
-        if self.names:
+        words += [f"--nsInclude={pattern}", f"--nsFrom={pattern}", f"--nsTo={self.login.database}.{prefix}*"]
+        if kinds:
             self.client.feed(words, db_files.blocks(db_files.buffered(dump)))
         present = self.collections()
-        if missing := sorted(name for name in self.names if self.prefix + name not in present):
+        if missing := sorted(name for name in kinds if prefix + name not in present):
             raise Refusal(f"mongorestore has left out {missing}.")
+        return prefix, len(kinds)
 
-    def exchange(self) -> None:
+    def exchange(self, loaded: tuple[str, int]) -> None:
         """Views and scripts cannot be renamed, so they are created again."""
-        present, database = self.collections(), self.database
-        staged = {name: present[self.prefix + name] for name in self.names}
-        renamed = {name for name in self.names - {SCRIPTS} if staged[name]["type"] == "collection"}
+        (prefix, count), present, database = loaded, self.collections(), self.database
+        staged = {name.removeprefix(prefix): found for name, found in present.items() if name.startswith(prefix)}
+        if len(staged) != count:
+            raise Refusal(f"{count} collections were loaded from the dump, and {len(staged)} are there now.")
+        renamed = {name for name in staged.keys() - {SCRIPTS} if staged[name]["type"] == "collection"}
         for name, found in present.items():
             if not name.startswith(STAGING) and (name not in renamed or found["type"] != "collection"):
                 database.drop_collection(name)
         for name in sorted(renamed):
-            database[self.prefix + name].rename(name, dropTarget=True)
-        for name in sorted(self.names - renamed):
+            database[prefix + name].rename(name, dropTarget=True)
+        for name in sorted(staged.keys() - renamed):
             database.create_collection(name, **staged[name]["options"])
-        for script in database[self.prefix + SCRIPTS].find():
+        for script in database[prefix + SCRIPTS].find():
             database[SCRIPTS].insert_one(script)

@@ -82,7 +82,7 @@ class Database:
             graph.load(dump)
         db_copies.as_owner(self.member, db_copies.sync, db_copies.INCOMING)
 
-    def exchange(self) -> None:
+    def exchange(self, _staged: None) -> None:
         """Returns when the server accepts connections again."""
         try:
             docker("stop", self.member.container)

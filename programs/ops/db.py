@@ -21,7 +21,6 @@ from ..ops_base.db_client import Login, client_for, member_of
 from ..ops_base.session import Refusal, audit, ignore_signals
 
 SHELL = "/tmp/shell"
-UNCHANGED = "The data is as it was."
 
 
 def read_login(event: str) -> Login:
@@ -87,7 +86,7 @@ def db_dump(plain: bool) -> int:
 
 
 def db_receive(tier: str, path: str) -> int:
-    """Holds a dump for db_import, under a name that ends with this process.
+    """Holds a dump for db_stage, under a name that ends with this process.
 
     Without ``path`` it comes in blocks, each after a line with its length. The last one is empty.
     """
@@ -134,41 +133,66 @@ def db_inspect(path: str) -> str:
     return "\n- ".join(["The import leaves out:", "roles, owners, grants, tablespaces and database settings", *lines])
 
 
-def replace(database: t.Any, path: str, source: str, directory: pathlib.Path) -> pathlib.Path:
-    """Returns the backup. It is made last, so that it lacks as few writes as possible."""
-    try:
-        database.tidy()
-        with watched(path, database.client.member.root / "data"), db_files.unpacked(path, directory) as dump:
-            database.stage(dump, source)
-            backup = db_files.keep(directory, database.SUFFIX, database.dump)
-    except (Refusal, OSError, database.ERRORS) as error:
-        raise Refusal(f"{error}\n{UNCHANGED}") from None
-    ignore_signals()
-    try:
-        database.exchange()
-    except (Refusal, OSError, KeyError, database.ERRORS) as error:
-        advice = f"Data may have been replaced. Import again, or roll back by importing {backup} on this host."
-        raise Refusal(f"The exchange failed: {error}\n{advice}") from None
-    return backup
+@contextlib.contextmanager
+def importing(login: Login, is_last: bool = False) -> t.Iterator[tuple[t.Any, pathlib.Path]]:
+    """Yields the database and the directory of its saved copies, for one step of an import.
 
-
-def db_import(path: str, source: str) -> dict[str, str]:
-    login = read_login("db import")
+    It removes the loaded dump after a step that fails or ``is_last``.
+    """
     with contextlib.ExitStack() as held, opened(login) as database:
         directory = database.client.member.root / BEFORE_IMPORT / login.database
         directory.mkdir(0o700, parents=True, exist_ok=True)
-        # An import can outlive the playbook that holds the platform's lock.
+        # A step can outlive the run that holds the platform's lock.
         if not held.enter_context(locks.locked(directory, wait=False)):
             raise Refusal(f"Another import into {login.database} is running. Wait for its end.")
+        is_needed = False
         try:
-            backup = replace(database, path, source, directory)
+            yield database, directory
+            is_needed = not is_last
+        except database.ERRORS as error:
+            raise Refusal(str(error)) from None
         finally:
             ignore_signals()
             # A client that still loads would create its collections again.
             database.client.end()
-            # The next import removes what is left.
-            with contextlib.suppress(database.ERRORS):
-                database.tidy()
-    audit("db imported", app=login.app, service=login.service, database=login.database, backup=str(backup))
-    db_files.prune(backup)
-    return {"backup": str(backup)}
+            if not is_needed:
+                # The next import removes what is left.
+                with contextlib.suppress(database.ERRORS):
+                    database.tidy()
+
+
+def db_stage(path: str, source: str) -> dict[str, t.Any]:
+    """Loads a dump beside the live data. db_exchange finds it by `staged`."""
+    with importing(read_login("db import")) as (database, directory):
+        database.tidy()
+        with watched(path, database.client.member.root / "data"), db_files.unpacked(path, directory) as dump:
+            return {"staged": database.stage(dump, source)}
+
+
+def db_save(path: str) -> dict[str, str]:
+    """Saves the live data, whose writers have stopped. Taking the dump at ``path`` away still cancels the import."""
+    with importing(read_login("db save")) as (database, directory), watched(path, database.client.member.root / "data"):
+        return {"backup": str(db_files.keep(directory, database.SUFFIX, database.dump))}
+
+
+def db_exchange(staged: t.Any, backup: str) -> dict[str, str]:
+    """Puts the loaded dump in place of the live data. `unchanged` has the cause if it could not begin."""
+    login, has_begun = read_login("db exchange"), False
+    try:
+        with importing(login, is_last=True) as (database, directory):
+            ignore_signals()
+            has_begun = True
+            database.exchange(staged)
+    except (Refusal, OSError) as error:
+        if has_begun:
+            raise
+        return {"unchanged": str(error)}
+    audit("db imported", app=login.app, service=login.service, database=login.database, backup=backup)
+    db_files.prune(directory / os.path.basename(backup))
+    return {}
+
+
+def db_discard() -> int:
+    """Removes the loaded dump of an import that is given up."""
+    with importing(read_login("db discard"), is_last=True):
+        return 0

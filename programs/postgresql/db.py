@@ -195,7 +195,8 @@ class Database:
             )
         return adapter
 
-    def stage(self, dump: t.IO[bytes], _source: str) -> None:
+    def stage(self, dump: t.IO[bytes], _source: str) -> str:
+        """Returns the name of the new database."""
         inspected = self.inspect(dump)
         self.create(inspected.extensions)
         # Without the details, which would put rows into a job's log.
@@ -205,15 +206,16 @@ class Database:
         statements = db_sql.portable(self.lines_of(dump), Adapter(inspected.target))
         self.client.feed(self.command("psql", self.new, *options), statements)
         self.copy_settings(inspected.extensions)
+        return self.new
 
-    def exchange(self) -> None:
+    def exchange(self, new: str) -> None:
         """One transaction. It keeps new connections out, and the open ones are ended while it waits."""
-        live, former = quoted(self.login.database), quoted(self.new.replace("-import-", "-former-"))
+        live, former = quoted(self.login.database), quoted(new.replace("-import-", "-former-"))
         ((number,),) = self.as_member("SELECT oid FROM pg_database WHERE datname = %(live)s", live=self.login.database)
-        statement = f"ALTER DATABASE {live} RENAME TO {former}; ALTER DATABASE {quoted(self.new)} RENAME TO {live}"
+        statement = f"ALTER DATABASE {live} RENAME TO {former}; ALTER DATABASE {quoted(new)} RENAME TO {live}"
         end = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datid = %(number)s OR datname = %(new)s"
         with concurrent.futures.ThreadPoolExecutor(1) as pool:
             renaming = pool.submit(self.as_member, statement)
             while concurrent.futures.wait([renaming], timeout=0.1).not_done:
-                self.as_member(end, number=number, new=self.new)
+                self.as_member(end, number=number, new=new)
             renaming.result()

@@ -92,7 +92,8 @@ def account(app, service):
 
 class Site:
     def __init__(self, home):
-        self.home, self.machine = home, Machine(home, environment={"PYTHONPATH": str(REPOSITORY / "cli")})
+        environment = {"PYTHONPATH": str(REPOSITORY / "cli"), "PLATFORM_TEST_HELD": str(home / "held")}
+        self.home, self.machine = home, Machine(home, environment=environment)
         self.options = {"cwd": self.machine.project, "env": self.machine.variables()}
         self.authority = Authority(home)
         app = {"image": "registry.example.org/shop:1", "hosts": "app"}
@@ -151,8 +152,16 @@ class Site:
         return self.run("platform-run", name, encoded, given=json.dumps(login).encode(), status=status)
 
     def load(self, app, service, dump, status=0, source=""):
-        (self.home / "dump").write_bytes(dump)
-        return self.verb("db_import", app, service, status, path=str(self.home / "dump"), source=source)
+        """Takes the steps of an import, and returns the answer of db_save. ``status`` is that of the first step."""
+        path = self.home / "dump"
+        path.write_bytes(dump)
+        loaded = self.verb("db_stage", app, service, status, path=str(path), source=source)
+        if status:
+            return loaded
+        saved = self.verb("db_save", app, service, path=str(path))
+        exchanged = self.verb("db_exchange", app, service, **json.loads(loaded.stdout), **json.loads(saved.stdout))
+        assert json.loads(exchanged.stdout) == {}
+        return saved
 
     def clients(self):
         return self.run("docker", "ps", "--all", "--quiet", "--filter=label=novacorrente.db-client").stdout.split()

@@ -4,9 +4,11 @@
     python tests/standins/histories.py FIRST_SEED COUNT [PLATFORM]
 
 A step is likely when the state invites it. A history that breaks a promise is shrunk, and printed.
-The PLATFORM `lives` draws histories with a first deployment, a growth or a recovery.
+The PLATFORM `lives` draws histories with a first deployment, a growth or a recovery. Without a PLATFORM, every
+tenth history is one of those.
 """
 
+import collections
 import contextlib
 import copy
 import dataclasses
@@ -50,6 +52,8 @@ PLACES = {"web": ("ab", "bc", "abc"), "job": ("a", "b", "c"), "beat": ("a", "c",
 BAD = (CRASHES, ERRS, HALF)
 UNSAVED = ("failing", "skipped", "slow")
 INVITED = {"off": ("release", "rollback"), "rollback": ("on", "teammate"), "on": ("deploy", "data"), "data": ("undo",)}
+INVITED["import"] = ("undo",)
+UNDO = r"corrente (rollback \S+ --with-data --point \S+|restore \S+ --point \S+|db import .* --host-file \S+)"
 # The calls at which a fault strikes. The empty word stands for any call.
 WORDS = ("", "", "record", "record", "active", "retired", "proven", "proven", "desired_state", "novacorrente.tier")
 WORDS += ("restored", "platform-backup", "say")
@@ -57,6 +61,8 @@ WORDS += ("restored", "platform-backup", "say")
 LIFE = {"first": 46, "grow": 50, "recovery": 100}
 LIFE_WORDS = ("", "", "", "tasks", "tasks", "record", "active", "proven")
 RECOVERY_WORDS = ("recovery.json", "ls -d", "held", "platform-backup")
+# How often each step was drawn.
+TAKEN = collections.Counter()
 
 
 @dataclasses.dataclass(frozen=True)
@@ -123,7 +129,7 @@ class World:
         return len(self.on) == 3
 
     def hear(self, lines):
-        self.undos += re.findall(r"corrente (rollback \S+ --with-data --point \S+|restore \S+ --point \S+)", "\n".join(lines))
+        self.undos += re.findall(UNDO, "\n".join(lines))
 
     def reports_of(self, _settings, names):
         return {name: {"desired": stored.read(self.hosts[name].root)} for name in names if self.hosts[name].is_on}
@@ -183,6 +189,8 @@ class World:
 
     def data_of(self, undo):
         word = undo.split()[-1]
+        if undo.startswith("db"):
+            return self.backups.dumps[undo.split()[-3], word]
         return self.backups.of_point(word) if undo.startswith("rollback") else self.backups.at(self.backups.undo[word])
 
     # The promises
@@ -257,7 +265,7 @@ class World:
                 promise(self.running()["web"], "A run has succeeded, and no member serves.")
                 left = [each for each in left if each.partition(" ")[0] not in said]
             promise(not left, f"A run has succeeded, and {left}.")
-            is_known = all(self.running().values()) and (self.known or playbook != "restore")
+            is_known = all(self.running().values()) and (self.known or playbook not in ("restore", "import_dump"))
             self.known = self.running() if is_known and (self.known or playbook != "roll_back") else None
         elif must_succeed and not made.has_struck:
             raise Broken(f"A run without a fault has failed: {made.run.problems()}")
@@ -284,7 +292,8 @@ class World:
     def do_loss(self, step):
         """All hosts are replaced by empty ones. The backup directory is kept."""
         self.backups.lose()
-        self.was_lost = True
+        # The copies that imports have saved are not backed up.
+        self.was_lost, self.undos = True, [each for each in self.undos if not each.startswith("db")]
         for host in self.hosts.values():
             host.erase()
             host.is_on, self.graphs[host.name] = True, self.backups.epoch
@@ -406,6 +415,29 @@ class World:
         written = datetime.datetime.fromtimestamp(moment, datetime.UTC).isoformat()
         self.attempt(step, "restore", restore_to=written, must_succeed=self.is_whole())
 
+    def do_import(self, step):
+        """Imports a dump of an earlier moment, which came through a pipe. It has to work with a host off too."""
+        chance, backups = random.Random(step.seed), self.backups
+        backups.trouble, place = step.detail, (chance.choice(self.on).name, f"/proc/{self.runs}")
+        backups.dumps[place] = backups.log[chance.choice(list(backups.log))]
+        self.import_dump(step, *place, must_succeed=not self.faults())
+        backups.dumps.pop(place)
+
+    def import_dump(self, step, host, path, **options):
+        backups, trouble, was_healthy = self.backups, self.backups.trouble, not self.faults()
+        data, writes, epoch, undos = backups.data, len(self.writes), backups.epoch, len(self.undos)
+        made = self.attempt(step, "import_dump", host, path, **options)
+        meanwhile = set(self.writes[writes:])
+        if made.succeeded:
+            promise(backups.data - meanwhile == backups.dumps[host, path], "An import has not brought its dump.")
+        if made.succeeded and was_healthy:
+            saved = self.data_of(self.undos[-1]) if len(self.undos) > undos else set()
+            promise(saved - meanwhile == data, "The undo of an import has other data than it has replaced.")
+            promise(meanwhile <= saved | backups.data, "A write during an import is in neither state.")
+        if trouble not in ("", "breaks") and was_healthy and not made.has_struck:
+            promise(backups.epoch == epoch and not self.faults(), "An import that failed early has left a change.")
+        return made
+
     def do_teammate(self, step):
         """From a clone that has the inventory from before the rollback."""
         if withdrawn := self.withdrawn:
@@ -417,6 +449,8 @@ class World:
             self.command(step, words)
 
     def command(self, step, words):
+        if words[0] == "db":
+            return self.import_dump(step, words[-3], words[-1])
         if words[0] == "restore":
             return self.attempt(step, "restore", **{words[2].replace("--", "restore_"): words[3]})
         if words[0] != "rollback":
@@ -440,9 +474,12 @@ class World:
         for host in self.on:
             host.enter()
             if "web" not in holds.pages(host.root) and self.running()["web"]:
-                self.writes.append(self.tick())
-                self.backups.change({*self.backups.data, self.writes[-1]})
+                self.acknowledge()
                 return
+
+    def acknowledge(self):
+        self.writes.append(self.tick())
+        self.backups.change({*self.backups.data, self.writes[-1]})
 
     def recover(self):
         """With all hosts on again, the advice has to lead to health."""
@@ -485,6 +522,10 @@ def next_step(world, last, chance):
     # By the step's seed, so that the draws of all other steps stay as tests know them.
     if (name, detail) == ("release", MIGRATES) and seed % 8 < len(UNSAVED):
         name, detail = "unsaved", UNSAVED[seed % 8]
+    if name == "restore" and seed % 3:
+        name, detail = "import", detail or ("bad dump", "full", *[""] * 10)[seed // 3 % 12]
+        if fault and fault.word in ("platform-backup", "restored", "proven"):
+            fault = dataclasses.replace(fault, word="platform-run", number=seed // 3 % 4)
     return Step(name, detail, fault, seed)
 
 
@@ -575,6 +616,7 @@ def shrunk(fails, steps):
 def try_seed(new_world, seed, platform=""):
     """Returns the shortest form of the seed's history and the promise that it breaks, or nothing."""
     chance, taken = random.Random(seed), []
+    platform = platform or LIVES * (seed % 10 == 9)
     draw = next_in_life if platform == LIVES else next_step
     if platform == LIVES:
         platform = chance.choice([*PLATFORMS, *DRAWN[:2]]) + chance.choice(("", "", EMPTY))
@@ -585,7 +627,9 @@ def try_seed(new_world, seed, platform=""):
             taken.append(draw(world, taken[-1].name if taken else "", chance))
             yield taken[-1]
 
-    if not failure_of(new_world, platform, steps):
+    broken = failure_of(new_world, platform, steps)
+    TAKEN.update(step.name for step in taken)
+    if not broken:
         return ""
     fails = functools.partial(failure_of, new_world, platform)
     shortest = shrunk(fails, taken)
@@ -603,5 +647,6 @@ if __name__ == "__main__":
     for failure in failures(range(first, first + count), *sys.argv[3:]):
         found += 1
         print(failure, flush=True)
+    print("Steps:", ", ".join(f"{number} {name}" for name, number in TAKEN.most_common()))
     print(f"{found} of {count} histories have failed. {count * 60 / time.process_time():.0f} a processor minute.")
     sys.exit(bool(found))

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The store and the backup program of a random history.
 
-It follows replacement.py, point_return.py and recovering.py in programs/backup.
+It follows replacement.py, point_return.py and recovering.py in programs/backup, and programs/ops/db.py.
 The data are a set of the numbers of writes, and of the versions whose migration has touched them.
 """
 
+import base64
 import datetime
 import json
 import shlex
@@ -32,12 +33,15 @@ class Backups:
         self.point_trouble, self.requests = "", 0
         # The data of the newest backup, whether the store has lost them, and recovery.json, if there is that file.
         self.newest, self.is_lost, self.recovery = self.data, False, None
+        # The dumps on the hosts' disks, by host and path, and the one that is loaded beside the data.
+        self.dumps, self.loaded = {}, None
 
     def change(self, data):
         self.data = self.log[time.time()] = frozenset(data)
         self.newest = self.newest if self.is_half or self.is_lost else self.data
 
     def lose(self):
+        self.dumps = {}
         self.data, self.is_half, self.is_lost, self.epoch = frozenset(), False, True, self.epoch + 1
 
     def at(self, moment):
@@ -103,6 +107,26 @@ class Backups:
         if not self.exchange(self.at(moment)):
             return {"failed": True, "msg": "It is partly restored."}
         return {"stdout": f"To undo it: corrente restore {STORE} --point {attempt} "}
+
+    def on_member(self, host, command):
+        """Answers a step of an import. The trouble may also be a `bad dump`, or a `full` disk."""
+        _program, verb, encoded = shlex.split(command)
+        request = json.loads(base64.b64decode(encoded))
+        if verb == "db_inspect":
+            return printed("")
+        if verb == "db_stage" and self.trouble != "bad dump" and (host, request["path"]) in self.dumps:
+            self.loaded = self.dumps[host, request["path"]]
+            return printed({"staged": None})
+        if verb == "db_save" and self.trouble != "full":
+            path = f"/saved/{time.time():.0f}.dump"
+            self.dumps[host, path] = self.data
+            return printed({"backup": path})
+        loaded, self.loaded = self.loaded, None
+        if verb == "db_exchange" and self.trouble == "refused":
+            return printed({"unchanged": "The client has not started."})
+        if verb == "db_discard" or (verb == "db_exchange" and self.exchange(loaded)):
+            return printed({})
+        return {"failed": True, "msg": f"{verb} has failed."}
 
     def add(self, point):
         now = time.time()

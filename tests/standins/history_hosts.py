@@ -81,6 +81,11 @@ class Host:
         self.enter()
         return bool(holds.marks() or holds.pages(self.root))
 
+    def can_write(self):
+        """A worker needs no visitor, and a job runs unless it has a mark."""
+        running = {each.tier for each in self.containers.values() if each.runs}
+        return bool(running - {"job"}) or ("job" in running and not pathlib.Path(self.root, "held/job").exists())
+
     def members(self):
         """Returns the folders of platform_root that have a current release."""
         return [*self.services, *(name for name in self.world.placement if Releases(self.root, name).link("current"))]

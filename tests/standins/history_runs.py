@@ -188,6 +188,8 @@ class Attempt:
         self.seen, self.has_struck, self.was_killed = 0, False, False
         # Whether `web` had a running member after each call, on any host.
         self.has_served = True
+        # Whether all that run write to the data after each call.
+        self.is_under_writes = False
 
     @property
     def run(self):
@@ -218,6 +220,11 @@ class Attempt:
 
     def roll_back_data(self, point):
         return self.play("rollback with data", rollback_point=point)
+
+    def import_dump(self, host, path):
+        self.is_under_writes = True
+        asked = {"app": "web", "service": STORE, "host": host, "file": path}
+        return self.play("import", **{f"db_import_{key}": value for key, value in asked.items()})
 
     def recover(self):
         """Has the plays of playbooks/disaster_recovery.yml."""
@@ -280,6 +287,8 @@ class Attempt:
             kind = "drop"
         answer = (work() or {}) if not kind or fault.after else None
         world.check_members()
+        if self.is_under_writes and any(each.can_write() for each in world.on):
+            world.acknowledge()
         self.has_served &= any(each.running("web") for each in world.hosts.values())
         self.has_struck |= bool(kind)
         if kind == "kill":
@@ -319,6 +328,8 @@ class Attempt:
     def shell(self, host, command, given):
         if stopped := re.search(r"label=novacorrente\.tier=(\w+)", command):
             return host.docker_stop([each.project for each in host.running(stopped[1])])
+        if "platform-run db_" in command:
+            return self.world.backups.on_member(host.name, command)
         if command.startswith("ls -d "):
             return {"stdout": "\n".join(f"{host.root}/{name}/current" for name in host.members())}
         if command == f"test -d {host.root}/journal":

@@ -48,6 +48,9 @@ class Stores:
     def logins(self, tiers):
         return dict.fromkeys(tiers, PASSWORD)
 
+    def database_login(self, app, service):
+        return {"service": service, "tier": service, "database": app, "password": PASSWORD}
+
     def users(self, tiers, only):
         return holds.users(self.catalog, tiers, only, {})
 

@@ -211,6 +211,8 @@ def play_import(project: Project, held: t.IO[bytes], variables: dict[str, str]) 
 def import_dump(project: Project, app: str, service: str, host: str | None, **options: t.Any) -> None:
     """Replace the database with a dump. The live data is backed up first, and a bad dump changes nothing.
 
+    The applications that use the database stop for the backup and the exchange, and visitors get the maintenance page.
+
     \b
       corrente db import shop -f shop.dump
       corrente -e prod db dump shop | corrente -e staging db import shop --yes
@@ -229,7 +231,7 @@ def import_dump(project: Project, app: str, service: str, host: str | None, **op
     if not options["yes"] and not options["dry_run"]:
         what = f"the {login['service']} database {login['database']} of {project.environment}"
         outage = " All applications share it, and it restarts." if login["service"] == "neo4j" else ""
-        confirm(f"This replaces all data in {what}.{outage}", database.platform)
+        confirm(f"This replaces all data in {what}. Its applications stop for the exchange.{outage}", database.platform)
     with database.held("db_receive", [] if path else framed(stream), tier=login["tier"], path=path) as (name, held):
         if options["dry_run"]:
             with database.held("db_inspect", [line(login)], path=name) as (report, _stream):

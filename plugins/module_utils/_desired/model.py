@@ -14,9 +14,11 @@ import typing as t
 
 from .._base.files import Json
 
-RESTORE, ROLLBACK = "restore", "rollback"
+RESTORE, ROLLBACK, IMPORT = "restore", "rollback", "import"
 # The phases of an operation on data. Only in the second one may the data be half replaced.
 CLOSING, REPLACING, STARTING, OPENING = "closing", "replacing", "starting", "opening"
+# An import has this one before `replacing`: its applications are fenced, and the data are still untouched.
+SAVING = "saving"
 # The roles of a singleton's member. While it changes, its command may run.
 ACTIVE, CHANGING, STANDBY = "active", "changing", ""
 
@@ -92,7 +94,7 @@ class App:
 
 @dataclasses.dataclass
 class Operation:
-    """A restore or a rollback with data that has not ended."""
+    """A restore, a rollback with data or an import that has not ended."""
 
     kind: str
     # The words after `corrente` that finish it.
@@ -114,6 +116,9 @@ class Operation:
     # For a rollback: the recovery point, and its release set by application.
     point: str = ""
     sets: dict[str, str] = dataclasses.field(default_factory=dict)
+    # For an import: the database, and the host and path of the copy of its data from before.
+    database: str = ""
+    saved: list[str] = dataclasses.field(default_factory=list)
     replaced: bool = False
     # What was set aside, and the command that brings it back. The run that ends the operation prints it.
     report: list[str] = dataclasses.field(default_factory=list)

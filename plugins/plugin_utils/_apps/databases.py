@@ -95,10 +95,7 @@ def managed_by(applications: Applications, app: str) -> list[str]:
 
 
 def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequence[str]) -> dict[str, t.Any]:
-    """Returns the service, its hosts, and the applications to restart after an import. It has no secret.
-
-    Raises NoDatabase.
-    """
+    """Returns the service and its hosts. It has no secret. Raises NoDatabase."""
     inventory = applications.inventory
     entries = inventory.applications()
     if app not in entries:
@@ -106,10 +103,7 @@ def target_of(applications: Applications, app: str, wanted: str, clients: t.Sequ
     own = applications.read(app, spec.SHAPING)["uses"]
     managed = managed_by(applications, app)
     service = chosen(app, wanted, own, managed, candidates(clients, wanted, [*own, *managed]))
-    provider = applications.providers[service]
-    clients = provider["clients"] if provider["backup"]["restart_clients"] else []
-    restarts = [name for name in clients if provider["name"] in applications.catalog[name]["backup"]["after"]]
-    return {"service": service, "hosts": sorted(provider["hosts"]), "restarts": restarts}
+    return {"service": service, "hosts": sorted(applications.providers[service]["hosts"])}
 
 
 def login_of(applications: Applications, app: str, service: str) -> dict[str, t.Any]:

@@ -12,7 +12,8 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from .._apps.inventory import reported_by
+from .._apps import databases
+from .._apps.inventory import Applications, reported_by
 from .._apps.load import catalog_of
 from .._base import hosts_off
 from .._catalog.catalog import Catalog
@@ -58,6 +59,12 @@ class Stores:
 
     def logins(self, tiers: t.Iterable[str]) -> dict[str, dict[str, t.Any]]:
         return stores.logins(self.catalog, tiers, self.of_host)
+
+    def database_login(self, app: str, service: str) -> dict[str, t.Any]:
+        """Returns an application's account in its database that takes dumps. ``service`` may be empty."""
+        applications = Applications(self.variables, self.templar)
+        target = databases.target_of(applications, app, service, databases.WITH_DUMPS)
+        return databases.login_of(applications, app, target["service"])
 
     def users(self, tiers: t.Collection[str], only: str) -> list[str]:
         records: dict[str, t.Any] = {}

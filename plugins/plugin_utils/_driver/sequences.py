@@ -11,6 +11,7 @@ from .._base import hosts_off
 from .._rollout.engine import Engine, Phase
 from .._rollout.run.place import Tasks, Work
 from .._rollout.sequences import deployment, restore
+from .._rollout.sequences.data_import import DataImport
 from .._rollout.sequences.data_rollback import DataRollback
 from .._rollout.sequences.empty_stores import EmptyStores
 from .._rollout.sequences.ending import Ending
@@ -64,7 +65,7 @@ def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
             return engine.maintaining()
         case "closing":
             return Ending(engine).phases()
-        case "recovery" | "end of recovery" | "rebuild" | "restore" | "rollback with data":
+        case "recovery" | "end of recovery" | "rebuild" | "restore" | "rollback with data" | "import":
             return phases_on_data(name, site, engine)
     raise ValueError(f"rollout_sequence is {name!r}, which is no sequence of _driver/sequences.py.")
 
@@ -97,6 +98,10 @@ def phases_on_data(name: str, site: Site, engine: Engine) -> list[Phase]:
     if name == "restore":
         sharing = site.context().deployed.sharing() if stores.options.app else {}
         work = restore.Restore(*given, home=site.value("backup_home", host=host), sharing=sharing).phases()
+    elif name == "import":
+        keys = "app", "service", "host", "file", "from"
+        app, service, member, file, source = (str(site.value(f"db_import_{key}") or "") for key in keys)
+        work = DataImport(*given, app=app, service=service, host=member, file=file, source=source).phases()
     else:
         work = data_rollback_of(site, engine).phases()
     return [confirm, *deployment.opening(engine), read_facts, *work, *Ending(engine).phases()]

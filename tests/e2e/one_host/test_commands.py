@@ -5,6 +5,7 @@ import contextlib
 import gzip
 import json
 import os
+import re
 import secrets
 import signal
 import socket
@@ -21,7 +22,7 @@ import pytest
 import redis
 from plays import write_files
 
-from harness import pages, support
+from harness import pages, support, visitors
 
 pytestmark = pytest.mark.long
 
@@ -149,6 +150,28 @@ def test_a_dump_is_imported_and_a_bad_one_changes_nothing(notes):
     notes.type(as_in_the_guide("db import shop -f") + " --yes")
     (notes.directory / "shop.dump").unlink()
     assert sql("TABLE kept") == b"dumped\n" and notes.count(0)[0] == 200
+
+
+def test_an_import_under_writes_and_its_undo_lose_no_write(notes):
+    """The worker shares the database of web. The ballast makes the saved copy take a moment."""
+    dump = notes.corrente("db", "dump", "web", "postgresql").stdout
+    notes.sql(b"CREATE TABLE ballast AS SELECT md5(n::text) FROM generate_series(1, 500000) n")
+    earlier, notes.acknowledged = notes.acknowledged, set()
+    with visitors.traffic(notes.write, 4) as writes, visitors.traffic(notes.count, 1) as others:
+        shown = notes.said("db", "import", "web", "postgresql", "--yes", given=dump)
+    imported = set(notes.stored()["rows"])
+    with visitors.traffic(notes.read, 4) as reads:
+        notes.type(re.search(r"To undo that, run: (corrente .*\.dump)", shown)[1] + " --yes")
+    undone = set(notes.stored()["rows"])
+    notes.sql(b"DROP TABLE ballast")
+    written, notes.acknowledged = notes.acknowledged, earlier
+    failed = [line for line in writes.failures + reads.failures if line.split()[3] != "503"]
+    lost = written - imported - undone
+    print(f"{len(lost)} of {len(written)} acknowledged writes are in neither state, and {len(failed)} requests failed")
+    print(f"{len(writes.failures)} writes got no 200\n{shown}")
+    assert (lost, failed) == (set(), [])
+    assert written - imported and written - undone
+    others.assert_none_failed("the other application")
 
 
 def test_scale_adds_a_container_and_a_refused_one_edits_nothing(notes):

@@ -85,16 +85,25 @@ def test_one_database_is_taken_from_a_dump_of_a_whole_server(site, before):
 )
 def test_a_bad_dump_changes_nothing(site, before, damage, message):
     said = site.load("blog", "mongodb", damage(site.dump), status=1).stderr
-    assert re.search(message, said) and b"as it was" in said, said.decode()
+    assert re.search(message, said), said.decode()
     assert content(site.mongo.blog) == before
 
 
 def test_data_that_cannot_be_backed_up_is_not_replaced(site):
     site.mongo.blog.create_collection("series", timeseries={"timeField": "at"})
     before = content(site.mongo.blog)
-    assert b"time series" in site.load("blog", "mongodb", site.dump, status=1).stderr
-    assert content(site.mongo.blog) == before
+    done = site.corrente("db", "import", "blog", "mongodb", "--yes", given=site.dump, status=2)
+    assert b"time series" in done.stdout + done.stderr and b"as it was" in done.stdout + done.stderr
+    assert content(site.mongo.blog) == before and not any((site.home / "held").iterdir())
     site.mongo.blog.series.drop()
+
+
+def test_a_loaded_dump_that_has_lost_a_collection_replaces_nothing(site, before):
+    (site.home / "dump").write_bytes(site.dump)
+    loaded = json.loads(site.verb("db_stage", "blog", "mongodb", path=str(site.home / "dump"), source="").stdout)
+    site.mongo.blog.drop_collection(loaded["staged"][0] + "items")
+    assert b"are there now" in site.verb("db_exchange", "blog", "mongodb", 1, backup="", **loaded).stderr
+    assert content(site.mongo.blog) == before
 
 
 def test_the_dump_of_an_empty_database_can_be_imported(site):

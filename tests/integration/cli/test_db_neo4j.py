@@ -101,7 +101,7 @@ def test_an_import_brings_the_dumped_graph_back_and_can_be_undone(site, dump):
     ask("MATCH (p:Person {name: 'Ana'}) DETACH DELETE p CREATE (:Person {name: 'Later'})")
     later = content()
     said = load(site, given=dump)
-    assert content() == dumped != later and "restart shop" in said and not leftovers(site)
+    assert content() == dumped != later and not leftovers(site)
     ((left, right),) = ask("RETURN COUNT { (:Left) }, COUNT { (:Right) }")
     assert left == right > 0
     load(site, "--host-file", re.search(r"--host-file ([\w/.-]+\.dump)", said)[1])
@@ -123,8 +123,8 @@ def test_a_bad_dump_changes_nothing(site, dump, kind):
 def test_a_graph_that_has_several_members_is_not_replaced(site, dump, edition, addresses, cause):
     (site.home / "dump").write_bytes(dump)
     login = {"addresses": addresses, "options": {"edition": edition}}
-    said = site.verb("db_import", "shop", "neo4j", 1, login, path=str(site.home / "dump"), source="").stderr.decode()
-    assert cause in said and "The data is as it was." in said and not leftovers(site)
+    said = site.verb("db_stage", "shop", "neo4j", 1, login, path=str(site.home / "dump"), source="").stderr.decode()
+    assert cause in said and not leftovers(site)
 
 
 def test_the_printed_lines_of_a_tunnel_work_in_the_driver(site):

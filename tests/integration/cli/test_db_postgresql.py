@@ -88,7 +88,7 @@ def ending_with(statement):
 )
 def test_a_bad_dump_changes_nothing(site, form, damage, message):
     said = site.load("blog", "postgresql", damage(pg_dump(site, form)), status=1).stderr
-    assert message in said and b"as it was" in said
+    assert message in said
     assert sql("TABLE former", "blog") == [(1,)]
 
 

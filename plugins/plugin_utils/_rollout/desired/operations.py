@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Changes the record of what should run for a restore or a rollback with data, without any I/O."""
+"""Changes the record of what should run for a restore, a rollback with data or an import, without any I/O."""
 
 from __future__ import annotations
 
@@ -7,7 +7,17 @@ import dataclasses
 import typing as t
 
 from ....module_utils._desired import reconcile
-from ....module_utils._desired.model import OPENING, REPLACING, STARTING, Desired, Host, Operation
+from ....module_utils._desired.model import (
+    CLOSING,
+    IMPORT,
+    OPENING,
+    REPLACING,
+    SAVING,
+    STARTING,
+    Desired,
+    Host,
+    Operation,
+)
 from ..model import Tiers
 
 # Seconds within which the same command takes up an operation whose data are in place, and does not replace them again.
@@ -64,7 +74,7 @@ def begin(desired: Desired, new: Operation) -> None:
 
 def fence(desired: Desired, operation: Operation) -> None:
     """Begins a new epoch of the data. No member runs on them until a run has started it."""
-    operation.phase = REPLACING
+    operation.phase = SAVING if (operation.kind, operation.phase) == (IMPORT, CLOSING) else REPLACING
     for name in operation.apps:
         if name in desired.apps:
             desired.apps[name].epoch = desired.generation

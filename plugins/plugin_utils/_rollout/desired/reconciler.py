@@ -7,7 +7,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._desired import reconcile
-from ....module_utils._desired.model import CLOSING, OPENING, STARTING, Desired, Host, Member
+from ....module_utils._desired.model import CLOSING, OPENING, SAVING, STARTING, Desired, Host, Member
 from ..._base.playbook_options import names_in
 from ..calls.answers import StateAnswer
 from ..calls.kinds import ExchangeState, LockNotes, Say, StateOptions
@@ -153,7 +153,7 @@ class Reconciler:
     def open_site(self, only_own: bool = False, resumed: t.Iterable[str] = ()) -> Calls[None]:
         """Ends the holds of the operations whose data are whole, and any hold of the ``resumed``."""
         draft, name = self.draft(), self.run.rollout["run"]
-        ending = [each for each in draft.operations if each.phase in (CLOSING, STARTING)]
+        ending = [each for each in draft.operations if each.phase in (CLOSING, SAVING, STARTING)]
         ending = [each for each in ending if each.run == name or not only_own]
         # Before the record forgets it: a killed run must not take the undo with it.
         if lines := [line for each in ending for line in each.report]:

@@ -12,7 +12,7 @@ from ..lock.checkout import JOB, OVERWRITE
 from ..run.state import Run
 
 HELD = (
-    "is held, because a restore of its data has not ended. If that restore, rollback or recovery was interrupted, "
+    "is held, because a restore of its data has not ended. If a restore, import, rollback or recovery was interrupted, "
     "run it again. To start it on the data as they are, run site.yml -e resume_apps=all."
 )
 

@@ -88,7 +88,7 @@ class DataRollback(DataWork):
         if earlier and earlier.kind != ROLLBACK and earlier.phase == REPLACING:
             command = self.reconciler.command(earlier.command)
             self.run.record.advice = [earlier.command]
-            raise Refusal(f"A restore of the data of {self.app} has not ended. End it first, by `{command}`.")
+            raise Refusal(f"The {earlier.kind} of the data of {self.app} has not ended. End it first, by `{command}`.")
         known = (yield from self.ask_for_points("list"))["points"]
         if earlier and earlier.kind == ROLLBACK and earlier.phase in (CLOSING, REPLACING):
             name = name or earlier.point

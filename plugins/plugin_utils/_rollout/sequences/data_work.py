@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Has what a restore and a rollback with data share: the hold, and all that follows the exchange of the data."""
+"""Has what a restore, a rollback with data and an import share: the hold, and all that follows the exchange."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import json
 import shlex
 import typing as t
 
-from ....module_utils._desired.model import CLOSING, REPLACING, ROLLBACK, STARTING, Desired, Operation
+from ....module_utils._desired.model import CLOSING, IMPORT, REPLACING, ROLLBACK, STARTING, Desired, Operation
 from ....module_utils._release.model import NEW
 from ..._apps.records import data_names_of
 from ..._backup import holds
@@ -51,6 +51,8 @@ class Stores(t.Protocol):
     def logins(self, tiers: t.Iterable[str]) -> Json: ...
 
     def users(self, tiers: t.Collection[str], only: str) -> list[str]: ...
+
+    def database_login(self, app: str, service: str) -> Json: ...
 
 
 @dataclasses.dataclass
@@ -139,12 +141,12 @@ class DataWork:
         """Lets visitors in, even if a member has not started: the data are whole, and a deployment fixes the rest."""
         if operation := self.starting:
             if operation.replaced and not self.stores.options.recovers:
-                done = "rolled back" if operation.kind == ROLLBACK else "restored"
+                done = {ROLLBACK: "rolled back", IMPORT: "imported"}.get(operation.kind, "restored")
                 self.run.record.done = f"The data in {', '.join(operation.stores)} are {done}."
             yield Together([self.record_as_good(operation, host) for host in self.hosts])
             resumed = [] if self.stores.options.recovers else [*operation.apps, *operation.pages]
             yield from self.reconciler.open_site(only_own=True, resumed=resumed)
-            if operation.replaced and not self.stores.options.recovers:
+            if operation.replaced and not self.stores.options.recovers and operation.kind != IMPORT:
                 yield from self.back_up_restored(operation.stores)
 
     def back_up_restored(self, stores: t.Sequence[str]) -> Calls[None]:
@@ -185,6 +187,10 @@ class DataWork:
             edges=[name for name, entry in catalog.items() if entry["kind"] == "edge"],
             restarts=[name for name in after if name in self.applications],
         )
+
+    def overlapping(self, new: Operation) -> list[Operation]:
+        earlier = [each for each in self.run.desired.operations if set(each.stores) & set(new.stores)]
+        return [each for each in earlier if operations.overlaps(each, new.apps, new.stores)]
 
     def take_up(self, earlier: Operation) -> Calls[None]:
         """Goes on with an operation whose data are in place. One that was opening has nothing left to start."""

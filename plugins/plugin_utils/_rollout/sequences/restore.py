@@ -128,10 +128,6 @@ class Restore(DataWork):
         self.asked = dataclasses.replace(options, app="", tier=tier, to="", point=json.dumps(choice.point))
         return ""
 
-    def overlapping(self, new: Operation) -> list[Operation]:
-        earlier = [each for each in self.run.desired.operations if set(each.stores) & set(new.stores)]
-        return [each for each in earlier if operations.overlaps(each, new.apps, new.stores)]
-
     def users(self) -> list[str]:
         """Returns what has to be held."""
         options = self.stores.options

@@ -54,6 +54,7 @@ class Settings(t.TypedDict, total=False):
     rollout_gate_healthy_time: float
     rollout_recovery_point_seconds: float
     __platform_prometheus: list[str]
+    __platform_run: str
     __recovery_holds: bool
     __rollout_backup_seconds: int
     __platform_quick_interval: float

@@ -5,6 +5,7 @@ import histories
 import pytest
 from histories import Step
 from history_runs import Fault
+from simulated_playbooks import Stores
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds
@@ -188,6 +189,46 @@ def test_the_histories_find_a_migration_without_its_point(monkeypatch):
     monkeypatch.setattr(points, "has_failed", lambda _answer: False)
     with histories.laboratory() as new_world:
         assert "no recovery point" in histories.failure_of(new_world, "one host", [Step("unsaved", "failing")])
+
+
+def killed_import(number, after):
+    """The calls of the program are db_inspect, db_stage, db_save and db_exchange."""
+    return Step("import", fault=Fault("kill", "platform-run", number, after))
+
+
+IMPORT, UNDO, BROKEN = Step("import"), Step("undo"), Step("import", "breaks")
+# Each with the first word of the command that `status` then advises.
+IMPORTS = {
+    "and its undo": ([IMPORT, Step("write"), UNDO], None),
+    "while a host is off, and its undo": ([OFF, IMPORT, Step("write"), UNDO, ON], "deploy"),
+    "of a bad dump": ([Step("import", "bad dump")], None),
+    "without room for the copy": ([Step("import", "full")], None),
+    "whose exchange cannot begin": ([Step("import", "refused")], None),
+    "is killed while it loads": ([killed_import(1, True)], None),
+    "is killed while it saves": ([killed_import(2, True)], "deploy"),
+    "is killed during the exchange": ([killed_import(3, True)], "db"),
+    "loses its host in the exchange": ([Step("import", fault=Fault("lose", "platform-run", 3, True)), ON], "db"),
+    "breaks, and a deployment follows": ([BROKEN, Step("deploy")], "db"),
+    "breaks, and is repeated": ([BROKEN, Step("import", "bad dump"), Step("import", "refused"), IMPORT, UNDO], None),
+    "breaks, and a restore follows": ([BROKEN, Step("restore")], None),
+    "does not end a restore that has broken": ([Step("restore", "breaks"), IMPORT], "restore"),
+}
+
+
+@pytest.mark.parametrize(("steps", "advised"), IMPORTS.values(), ids=IMPORTS)
+def test_an_import(steps, advised):
+    with histories.laboratory() as new_world:
+        world = new_world("three hosts with a job")
+        for step in steps:
+            world.take(step)
+        assert next((words[0] for words in world.status()), None) == advised
+        world.recover()
+
+
+def test_the_histories_find_an_import_that_leaves_a_writer_running(monkeypatch):
+    monkeypatch.setattr(Stores, "users", lambda *_given: [])
+    with histories.laboratory() as new_world:
+        assert "in neither state" in histories.failure_of(new_world, "three hosts with a job", [IMPORT])
 
 
 def test_random_histories_with_a_first_deployment_a_growth_or_a_recovery():
