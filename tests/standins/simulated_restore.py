@@ -73,7 +73,7 @@ class World:
     """
 
     def __init__(self, trouble="", off=()):
-        self.trouble, self.off = trouble, list(off)
+        self.trouble, self.off, self.lock_hosts = trouble, list(off), list("abd")
         self.data = {"mongodb": LIVE, "redis": LIVE}
         # The record, as the lock hosts have it.
         self.desired = Desired(1, {app: entry_of(catalog()[app]["hosts"]) for app in APPS})
@@ -272,6 +272,7 @@ class Attempt:
         platform = Platform(selected(catalog()), "", world.off)
         platform.variables.update(backup_home="/srv/backup", rollback_app="web")
         self.run, self.engine = platform.run, Playbook(platform, platform.tiers, platform.hosts, "a", probes=False)
+        self.engine.lock_hosts = world.lock_hosts
         self.run.dry, world.rolls_back = in_check_mode, playbook == "roll_back"
         data = Stores(catalog(), Options(confirm="test", to="newest", **options), {"web": SHARING}, world.off)
         played = self.engine.play("rollback with data" if world.rolls_back else "restore", data)

@@ -14,6 +14,7 @@ from ..._apps.records import data_names_of
 from ..._backup import holds
 from ..._backup.options import Options
 from ..._backup.stores import Backups, RestorePlan
+from ..._base import lock_hosts
 from ..._base.values import plain
 from ..._catalog.catalog import Catalog
 from ..calls import kinds
@@ -287,12 +288,17 @@ class DataWork:
         yield from self.on_all_hosts(stopping, failed)
 
     def on_all_hosts(self, calls_of: t.Callable[[str], list[Call]], failed: Causes) -> Calls[None]:
-        """Leaves out the hosts that have ``failed``, and adds to them. A lost host does not stop the run."""
+        """Leaves out the hosts that have ``failed``, and adds to them.
+
+        A lost host does not stop the run if its healer can learn from the other lock hosts what to stop.
+        """
 
         def on_one(host: str) -> Calls[None]:
             for call in calls_of(host):
                 answer = yield from repeated_if_lost(on(host, call))
-                if answer.lost:
+                if answer.lost and len(self.engine.lock_hosts) < lock_hosts.COUNT:
+                    failed.setdefault(host, "it cannot be reached. Start it, or take it out of the inventory")
+                elif answer.lost:
                     self.engine.warnings.append(f"{host} cannot be reached. Its applications stay as they are.")
                 elif answer.failed:
                     # Over SSH, the errors of a command may be part of its output.

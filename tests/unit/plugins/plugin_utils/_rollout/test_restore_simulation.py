@@ -47,6 +47,17 @@ def test_a_member_that_cannot_be_stopped_keeps_the_data_as_they_are(run):
     assert "platform-backup cancel" in [call.command for call in Attempt(World(), *RUNS[run], "fail", at).calls]
 
 
+@pytest.mark.parametrize("run", RUNS)
+@pytest.mark.parametrize(("lock_hosts", "data"), [("a", LIVE), ("abd", RESTORED)])
+def test_a_silent_host_keeps_the_data_as_they_are_unless_its_healer_can_stop_its_members(run, lock_hosts, data):
+    calls, world = Attempt(World(), *RUNS[run]).calls, World()
+    at = next(number for number, call in enumerate(calls) if call.host == "b" and call.arguments.get("closes"))
+    world.lock_hosts = list(lock_hosts)
+    problems = " ".join(Attempt(world, *RUNS[run], "hang", at).run.problems())
+    assert world.data["mongodb"] == data, problems
+    assert ("on b could not be stopped" in problems) == (data == LIVE)
+
+
 def test_only_the_users_of_a_half_replaced_store_stay_held():
     world = World("breaks")
     Attempt(world, "restore", TWO_STORES)
