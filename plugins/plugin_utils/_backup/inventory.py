@@ -13,6 +13,7 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from .._apps import databases
 from .._apps.inventory import Applications, reported_by
 from .._apps.load import catalog_of
 from .._apps.volumes import of_image
@@ -72,6 +73,12 @@ class Stores:
         found = {**of_image(app, declared), **app["volumes"]}
         own = [key for key, volume in found.items() if volume["backup"] and volume["from"] in ("", name)]
         return [f"{app['data_name']}/{key}" for key in own]
+
+    def database_login(self, app: str, service: str) -> dict[str, t.Any]:
+        """Returns an application's account in its database that takes dumps. ``service`` may be empty."""
+        applications = Applications(self.variables, self.templar)
+        target = databases.target_of(applications, app, service, databases.WITH_DUMPS)
+        return databases.login_of(applications, app, target["service"])
 
     def users(self, tiers: t.Collection[str], only: str) -> list[str]:
         records: dict[str, t.Any] = {}

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Has what a restore and a rollback with data share: the hold, and all that follows the exchange of the data."""
+"""Has what a restore, a rollback with data and an import share: the hold, and all that follows the exchange."""
 
 from __future__ import annotations
 
@@ -8,12 +8,13 @@ import json
 import shlex
 import typing as t
 
-from ....module_utils._desired.model import CLOSING, REPLACING, ROLLBACK, STARTING, Desired, Operation
+from ....module_utils._desired.model import CLOSING, IMPORT, REPLACING, ROLLBACK, STARTING, Desired, Operation
 from ....module_utils._release.model import NEW
 from ..._apps.records import data_names_of
 from ..._backup import holds
 from ..._backup.options import Options
 from ..._backup.stores import Backups, RestorePlan
+from ..._base import lock_hosts
 from ..._base.values import plain
 from ..._catalog.catalog import Catalog
 from ..calls import kinds
@@ -53,6 +54,8 @@ class Stores(t.Protocol):
     def logins(self, tiers: t.Iterable[str]) -> Json: ...
 
     def users(self, tiers: t.Collection[str], only: str) -> list[str]: ...
+
+    def database_login(self, app: str, service: str) -> Json: ...
 
 
 @dataclasses.dataclass
@@ -141,12 +144,12 @@ class DataWork:
         """Lets visitors in, even if a member has not started: the data are whole, and a deployment fixes the rest."""
         if operation := self.starting:
             if operation.replaced and not self.stores.options.recovers:
-                done = "rolled back" if operation.kind == ROLLBACK else "restored"
+                done = {ROLLBACK: "rolled back", IMPORT: "imported"}.get(operation.kind, "restored")
                 self.run.record.done = f"The data in {', '.join(operation.stores)} are {done}."
             yield Together([self.record_as_good(operation, host) for host in self.hosts])
             resumed = [] if self.stores.options.recovers else [*operation.apps, *operation.pages]
             yield from self.reconciler.open_site(only_own=True, resumed=resumed)
-            if operation.replaced and not self.stores.options.recovers:
+            if operation.replaced and not self.stores.options.recovers and operation.kind != IMPORT:
                 yield from self.back_up_restored(operation.stores)
 
     def back_up_restored(self, stores: t.Sequence[str]) -> Calls[None]:
@@ -187,6 +190,10 @@ class DataWork:
             edges=[name for name, entry in catalog.items() if entry["kind"] == "edge"],
             restarts=[name for name in after if name in self.applications],
         )
+
+    def overlapping(self, new: Operation) -> list[Operation]:
+        earlier = [each for each in self.run.desired.operations if set(each.stores) & set(new.stores)]
+        return [each for each in earlier if operations.overlaps(each, new.apps, new.stores)]
 
     def take_up(self, earlier: Operation) -> Calls[None]:
         """Goes on with an operation whose data are in place. One that was opening has nothing left to start."""
@@ -283,12 +290,17 @@ class DataWork:
         yield from self.on_all_hosts(stopping, failed)
 
     def on_all_hosts(self, calls_of: t.Callable[[str], list[Call]], failed: Causes) -> Calls[None]:
-        """Leaves out the hosts that have ``failed``, and adds to them. A lost host does not stop the run."""
+        """Leaves out the hosts that have ``failed``, and adds to them.
+
+        A lost host does not stop the run if its healer can learn from the other lock hosts what to stop.
+        """
 
         def on_one(host: str) -> Calls[None]:
             for call in calls_of(host):
                 answer = yield from repeated_if_lost(on(host, call))
-                if answer.lost:
+                if answer.lost and len(self.engine.lock_hosts) < lock_hosts.COUNT:
+                    failed.setdefault(host, "it cannot be reached. Start it, or take it out of the inventory")
+                elif answer.lost:
                     self.engine.warnings.append(f"{host} cannot be reached. Its applications stay as they are.")
                 elif answer.failed:
                     # Over SSH, the errors of a command may be part of its output.
