@@ -18,7 +18,7 @@ commands:
   lane: one-host
   minutes: 10
   paths: [cli, programs/ops, programs/ops_base, docs/guides/dump-and-import.md, "plugins/*/_host",
-          playbooks/remove.yml]
+          playbooks/remove.yml, playbooks/db_import.yml, "plugins/*/_rollout/sequences/data_import.py"]
 data:
   run: pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_data.py
   lane: one-host
@@ -250,7 +250,7 @@ watched-release:
 reinstalled:
   run: pytest tests/e2e/one_host/test_reinstalled.py
   lane: one-host
-  minutes: 8
+  minutes: 18
   rare: true
   paths: ["plugins/*/_rollout/sequences/empty_stores.py", playbooks/internal/tasks/read_backups.yml]
 health:

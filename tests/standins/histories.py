@@ -460,6 +460,13 @@ class World:
         self.write_back(made)
         return made
 
+    def do_reinstall(self, step):
+        """One host of a healthy platform is replaced by an empty one. The stores' other members have the data."""
+        if len(self.hosts) > 1 and self.is_whole():
+            self.hosts[step.detail].erase()
+            self.graphs[step.detail], self.attempted = self.backups.epoch, None
+            self.attempt(step, "deploy", versions=self.good, must_succeed=True)
+
     def do_off(self, step):
         if self.can_lose_host():
             self.hosts[step.detail].is_on = False
@@ -522,6 +529,8 @@ def next_step(world, last, chance):
     # By the step's seed, so that the draws of all other steps stay as tests know them.
     if (name, detail) == ("release", MIGRATES) and seed % 8 < len(UNSAVED):
         name, detail = "unsaved", UNSAVED[seed % 8]
+    if name in ("deploy", "place") and has_three and seed % 3 == 0:
+        name, detail = "reinstall", "abc"[seed // 3 % 3]
     if name == "restore" and seed % 3:
         name, detail = "import", detail or ("bad dump", "full", *[""] * 10)[seed // 3 % 12]
         if fault and fault.word in ("platform-backup", "restored", "proven"):
