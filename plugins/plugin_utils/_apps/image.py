@@ -23,6 +23,7 @@ from ...module_utils._release.model import server_version
 from .._base.images import Image, parse_image
 from .._base.registries import Access as Access  # pylint: disable=useless-import-alias
 from .._base.registries import at_registry
+from .development import is_switch
 
 TIMEOUT = 120
 KEPT_DESCRIPTIONS = 200
@@ -43,6 +44,8 @@ class ImageConfig:
     ports: t.Sequence[int] = ()
     # Of the database in it, if its environment tells that.
     server_version: str = ""
+    # Those of its variables that look like settings for development.
+    switches: t.Mapping[str, str] = dataclasses.field(default_factory=dict)
 
 
 def parsed(reference: str) -> Image | None:
@@ -78,7 +81,9 @@ def config_of(image: Image, digest: str, architectures: list[str], described: Js
     ports = sorted(int(port) for port in exposed if port.isdecimal())
     program = config.get("Entrypoint") or [], config.get("Cmd") or []
     user, version = config.get("User") or "", server_version(config.get("Env") or ())
-    return ImageConfig(reference_of(image, digest), *program, user, architectures, volumes, ports, version)
+    variables = (each.partition("=")[::2] for each in config.get("Env") or ())
+    switches = {name: value for name, value in variables if is_switch(name, value)}
+    return ImageConfig(reference_of(image, digest), *program, user, architectures, volumes, ports, version, switches)
 
 
 def reference_of(image: Image, digest: str) -> str:

@@ -100,7 +100,8 @@ def check_apps(
             architectures.update(dict.fromkeys(users, config.architectures))
             for name, hosts in users.items():
                 backed_up = sharing.has_backups(apps, placed)
-                for problem in sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name), backed_up):
+                found = [*sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name), backed_up)]
+                for problem in [*found, *(unsafe.of_image(apps[name], config) if name in own else ())]:
                     report(findings, problem, hosts)
     wanted, domain = {}, str(view(first).value("platform_domain", ""))
     for name in records.data_names_of(catalog):

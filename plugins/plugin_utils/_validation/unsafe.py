@@ -7,6 +7,7 @@ import typing as t
 
 from .._apps import routes
 from .._apps.development import debugging
+from .._apps.image import ImageConfig
 from .._apps.spec import App, AppProblem
 from .._secrets.placeholder_keys import placeholders
 
@@ -29,7 +30,7 @@ def accepting(app: App, keys: t.Iterable[str]) -> str:
     return f"accept_unsafe: [{', '.join(dict.fromkeys([*app['accept_unsafe'], *map(name_of, keys)]))}]"
 
 
-def problems(app: App) -> t.Iterator[AppProblem]:
+def problems(app: App, origin: str = "") -> t.Iterator[AppProblem]:
     """Yields an error for each placeholder, debugger and development server. None has a value."""
     if not is_public(app) or "accept_unsafe" in app["unread"]:
         return
@@ -48,5 +49,15 @@ def problems(app: App) -> t.Iterator[AppProblem]:
             fix = "Give it a new value." if key.startswith("secret_files.") else f"Set a new value with {command}."
         # One line for all, since an entry can have the key only once.
         fix += f" To accept the risk, write `{accepting(app, found)}` in the entry {name}."
-        problem = f"{effect}, and visitors can reach {name}"
+        problem = f"{origin}{effect}, and visitors can reach {name}"
         yield AppProblem(name, key, None, problem, f"{accepted}, {otherwise}", code, fix=fix)
+
+
+def of_image(app: App, image: ImageConfig) -> t.Iterator[AppProblem]:
+    """Yields the errors that the image's own command and variables add to those of the entry."""
+    switches = {name: value for name, value in image.switches.items() if name not in app["secrets"]}
+    # As in Docker, an entrypoint of the entry also drops the image's command.
+    program = {"entrypoint": image.entrypoint, "command": app["command"] or image.command}
+    whole = {**app, "env": {**switches, **app["env"]}, **({} if app["entrypoint"] else program)}
+    known = {problem.key for problem in problems(app)}
+    yield from (each for each in problems(t.cast(App, whole), "comes from the image. It ") if each.key not in known)

@@ -12,7 +12,7 @@ from ansible.template import Templar
 from owner_system import Validation, prod
 from plays import REPOSITORY
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image, spec
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._secrets.placeholder_keys import is_placeholder
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import unsafe
 
@@ -202,3 +202,28 @@ def test_the_playbooks_that_bring_back_what_ran_say_so(playbook):
         if play.get("import_playbook") == "validate.yml" or play.get("vars", {}).get("rollout_sequence") in ("recovery", "end of recovery", "rebuild")
     ]
     assert validating and all(play["vars"]["__validate_as_deployed"] for play in validating)
+
+
+RUNSERVER = {"Cmd": ["python", "manage.py", "runserver", "0.0.0.0:8000"]}
+IMAGES = {
+    "its command": (RUNSERVER, PUBLIC, ["command"]),
+    "its command in a shell": ({"Cmd": ["/bin/sh", "-c", "npm run dev"]}, PUBLIC, ["command"]),
+    "its entrypoint": ({"Entrypoint": ["flask"]}, {**PUBLIC, "command": "run"}, ["command"]),
+    "its variable": ({"Env": ["PATH=/bin", "FLASK_DEBUG=1"]}, PUBLIC, ["env.FLASK_DEBUG"]),
+    "a command in its place": (RUNSERVER, {**PUBLIC, "command": "gunicorn shop"}, []),
+    "an entrypoint in its place": (RUNSERVER, {**PUBLIC, "entrypoint": "gunicorn shop"}, []),
+    "a variable in its place": ({"Env": ["FLASK_DEBUG=1"]}, {**PUBLIC, "env": {"FLASK_DEBUG": "0"}}, []),
+    "a secret in its place": ({"Env": ["FLASK_DEBUG=1"]}, {**PUBLIC, "secrets": {"FLASK_DEBUG": "0"}}, []),
+    "accepted": (RUNSERVER, {**PUBLIC, "accept_unsafe": ["command"]}, []),
+    "private": (RUNSERVER, PRIVATE, []),
+    "named by the entry's own check": ({}, {**PUBLIC, "command": "flask run"}, []),
+    "for production": ({"Cmd": ["gunicorn", "shop"], "Env": ["NODE_ENV=production", "TOKEN=changeme"]}, PUBLIC, []),
+}
+
+
+@pytest.mark.parametrize(("config", "entry", "keys"), IMAGES.values(), ids=IMAGES)
+def test_what_the_image_starts_counts_too(config, entry, keys):
+    described = image.config_of(image.image_of("shop:1"), f"sha256:{'0' * 64}", [], {"config": config})
+    found = list(unsafe.of_image(spec.parse("shop", entry)[0], described))
+    assert [problem.key for problem in found] == keys
+    assert all("comes from the image" in problem.problem and "accept_unsafe: [" in problem.fix for problem in found)
