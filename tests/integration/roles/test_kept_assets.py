@@ -2,6 +2,7 @@
 """A real proxy sends a file of another release only to a visitor whom the application lets in."""
 
 import edge_servers
+import jinja2
 import proxied_release
 import pytest
 from plays import write_files
@@ -17,8 +18,11 @@ def proxies(tmp_path_factory):
     folder = tmp_path_factory.mktemp("assets")
     folder.chmod(0o755)
     write_files(folder, {"lists/new": f"{OWN}\n", f"files/{OLD}": SCRIPT, f"files/{OWN}": SCRIPT})
-    program = f"--volume={proxied_release.PROXY / 'assets.lua'}:/etc/platform/assets.lua:ro"
-    with proxied_release.container(program, f"--volume={folder}:/assets:ro", "--env=PLATFORM_IMAGE=new") as made:
+    template = jinja2.Template((proxied_release.PROXY / "admission.lua.j2").read_text())
+    write_files(folder, {"admission.lua": template.render(__app_settings={"assets": True})})
+    files = (proxied_release.PROXY / "assets.lua", folder / "admission.lua")
+    programs = [f"--volume={file}:/etc/platform/{file.name}:ro" for file in files]
+    with proxied_release.container(*programs, f"--volume={folder}:/assets:ro", "--env=PLATFORM_IMAGE=new") as made:
         yield made
 
 

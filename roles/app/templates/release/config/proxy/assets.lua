@@ -26,42 +26,6 @@ local function is_kept(key)
   return file and file:close()
 end
 
--- The question has no body, and wants a whole answer.
-local LEFT_OUT = { "^connection$", "^content%-", "^transfer%-encoding$", "^upgrade$", "^expect$", "^range$", "^if%-" }
-
-local function question(txn)
-  local lines = { "GET " .. txn.sf:pathq() .. " HTTP/1.1", "connection: close" }
-  for line in string.gmatch(txn.sf:req_hdrs(), "[^\r\n]+") do
-    local name, is_wanted = string.lower(string.match(line, "^[^:]*")), true
-    for _, pattern in ipairs(LEFT_OUT) do
-      is_wanted = is_wanted and not string.find(name, pattern)
-    end
-    if is_wanted then
-      table.insert(lines, line)
-    end
-  end
-  return table.concat(lines, "\r\n") .. "\r\n\r\n"
-end
-
--- Asks the application for the path with the visitor's headers, so that its login applies. One that lets the visitor in
--- answers 404, or 200 with the page that it has for all unknown paths.
-local function is_admitted(txn)
-  for _, server in pairs(core.backends.app.servers) do
-    local address, port = string.match(server:get_addr() or "", "^(.+):(%d+)$")
-    if address and string.sub(server:get_stats().status, 1, 2) == "UP" then
-      local socket = core.tcp()
-      socket:settimeout(10)
-      local line = socket:connect(address, tonumber(port)) and socket:send(question(txn)) and socket:receive("*l")
-      socket:close()
-      if line then
-        local status = string.match(line, "^HTTP/%S+ (%d+)")
-        return status == "404" or status == "200"
-      end
-    end
-  end
-  return false
-end
-
 -- Sets txn.asset to the name of the kept file for the request's path.
 core.register_action("find_asset", { "http-req" }, function(txn)
   local folder, name = string.match(txn.sf:path(), "([^/]*)/([^/]+)$")
@@ -72,10 +36,7 @@ core.register_action("find_asset", { "http-req" }, function(txn)
     if own[key] then
       return
     elseif is_kept(key) then
-      if is_admitted(txn) then
-        txn:set_var("txn.asset", key)
-      end
-      return
+      return txn:set_var("txn.asset", key)
     end
   end
 end)
