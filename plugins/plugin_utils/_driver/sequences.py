@@ -99,8 +99,8 @@ def phases_on_data(name: str, site: Site, engine: Engine) -> list[Phase]:
         sharing = site.context().deployed.sharing() if stores.options.app else {}
         work = restore.Restore(*given, home=site.value("backup_home", host=host), sharing=sharing).phases()
     elif name == "import":
-        keys = "app", "service", "host", "file", "from"
-        app, service, member, file, source = (str(site.value(f"db_import_{key}") or "") for key in keys)
+        keys = "db_import_app", "db_import_service", "db_import_host", "db_import_file", "db_import_from"
+        app, service, member, file, source = (str(site.value(key) or "") for key in keys)
         work = DataImport(*given, app=app, service=service, host=member, file=file, source=source).phases()
     else:
         work = data_rollback_of(site, engine).phases()

@@ -28,7 +28,7 @@ services:
 
 def read(folder, *texts):
     files = {f"{'more/' * bool(number)}{number}.yml": text for number, text in enumerate(texts)}
-    write_files(folder, {**files, "Dockerfile": "FROM x", "a.env": "C=3"})
+    write_files(folder, {**files, "Dockerfile": "FROM x", "a.env": "WORKERS=3"})
     first, *later = (folder / name for name in files)
     return reader.read(first, None, {}, later)
 
@@ -39,7 +39,7 @@ def read(folder, *texts):
         ("web: {environment: {B: 5, C: 6}}", "web.env", {"A": "1", "B": "5", "C": "6"}),
         ("web: {environment: {B: !reset null}}", "web.env", {"A": "1"}),
         ("web: {environment: !override [C=6]}", "web.env", {"C": "6"}),
-        ("web: {env_file: a.env}", "web.env.C", "3"),
+        ("web: {env_file: a.env}", "web.env.WORKERS", "3"),
         ("web: {command: [serve]}", "web.command", ["serve"]),
         ("web: {ports: ['8000:8000', '81:81']}", "web.ports", [81]),
         ("web: {ports: !reset []}", "web.routes", None),

@@ -75,7 +75,7 @@ def test_ten_times_the_usual_input_is_translated(tmp_path):
     assert (last.app, sorted(last.entry["uses"]), len(last.entry["secrets"])) == (
         "part199",
         ["part99", "postgresql"],
-        11,
+        41,
     )
 
 

@@ -36,6 +36,7 @@ ROLLS = f"{DEPLOYS}|rollout_sequence: (plan|rollback|maintenance|renewal)"
 VALIDATES = "rollout_sequence: (validation|deployment|rolling update|recovery|rebuild)"
 # Variables that a role or a plugin reads: the file that does, and the pattern by which a playbook gets there.
 READ_ELSEWHERE = {
+    "db_import_from": ("plugins/plugin_utils/_driver/sequences.py", "rollout_sequence: import"),
     **dict.fromkeys([*SURVEYS["test_release"], *SURVEYS["preview"]], ("plugins/action/app_copy.py", "app_copy:")),
     "platform_restart": ("roles/rollout/tasks/stage.yml", "rollout_sequence: (rolling update|one tier|deployment)"),
     "rollout_policy": ("plugins/plugin_utils/_rollout/steps/calls.py", ROLLS),
