@@ -209,9 +209,17 @@ class World:
     def check_status(self):
         faults, advice = self.faults(), self.status()
         # Only the record shows that a repeated recovery was interrupted while the applications serve.
-        if self.unfinished == "recovery" and ("recover",) in advice:
+        # That recovery also rebuilds the graph again, so the record calls it stale until then.
+        if self.unfinished == "recovery" and (("recover",) in advice or self.rebuilds_after_recovery()):
             return
         promise(bool(faults) == bool(advice), f"status advises {advice}, and the model has the faults {faults}.")
+
+    def rebuilds_after_recovery(self):
+        """Tells whether a recovery's own rebuild of the graph is all that the record has left to do."""
+        reports = {host.name: host.status() for host in self.on}
+        left = {action.kind for action in reconcile.from_reports(reports, self.placement)}
+        begun = [each["command"] for report in reports.values() for each in report["desired"].get("operations", ())]
+        return left == {reconcile.REBUILD} and ["recover"] in begun
 
     def check_writes(self):
         kept = self.backups.data.union(*map(self.data_of, self.undos))
