@@ -1,7 +1,7 @@
 ---
 namespace: novacorrente
 name: platform
-version: 0.6.0
+version: 0.7.0
 readme: README.md
 authors:
   - Nova Corrente platform team (https://github.com/novacorrente)

@@ -10,9 +10,7 @@ from harness import notes_site, released, user_project
 
 pytestmark = pytest.mark.long
 
-HOSTS = {"released2": 76}
-# An option that the last release lacks.
-NEWER = "--skip-recovery-point"
+VERSION, HOSTS = "0.6.0", {"released2": 76}
 DATABASES = "docker ps -qf label=novacorrente.tier=postgresql; docker ps -qf label=novacorrente.tier=redis"
 OF_TIER = "docker ps -qf label=novacorrente.tier="
 RECORD = "cat /srv/platform/journal/desired.json"
@@ -23,7 +21,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
     with user_project.project("last-release", 1, "", HOSTS) as project:
         monkeypatch.setenv("E2E_COMMIT", released.LAST)
         notes = notes_site.Notes(project, HOSTS)
-        assert NEWER not in notes.said("deploy", "--help")
+        assert f"version {VERSION}" in notes.said("--version")
         notes.init()
         notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
         notes.corrente("deploy")
@@ -40,7 +38,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
 
         monkeypatch.delenv("E2E_COMMIT")
         project.machine.install_command("wheel")
-        assert NEWER in notes.said("deploy", "--help")
+        assert f"version {VERSION}" not in notes.said("--version")
         containers = notes.containers()
         assert "is 'none'" in notes.refused("rollback", "web", "--to", "none")
         assert len(json.loads(notes.site.on_host(RECORD))["apps"]["web"]["sets"]) == 2
