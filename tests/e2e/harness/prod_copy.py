@@ -103,7 +103,10 @@ class ProdCopy:
 
     def answered(self, addresses: t.Mapping[str, str]) -> dict[str, t.Any]:
         """The group `all` of prod's hosts.yml, with the answers that an owner gives."""
-        prod = yaml.safe_load((PROD / "hosts.yml").read_text())["all"]
+        text = (PROD / "hosts.yml").read_text()
+        for number, name in enumerate(addresses, 1) if self.groups is None else ():
+            text = text.replace(f"node{number}", name)
+        prod = yaml.safe_load(text)["all"]
         hosts = {name: {"ansible_host": address} for name, address in addresses.items()}
         if self.groups is None:
             children = prod["children"]
