@@ -94,7 +94,7 @@ lint: setup-test ## Check the sources: ansible-lint, ruff, mypy, documentation, 
 
 unit: setup-test ## Run the unit tests, which start no playbook and no server
 	@$(call heading,Unit tests)
-	@$(env); $(unit_tests) -n 2 tests/unit
+	@$(env); $(unit_tests) -n 2 --dist=worksteal tests/unit
 
 integration: setup-test ## Run the tests that start a playbook, or a small server on loopback
 	@$(call heading,Integration tests)
