@@ -94,7 +94,7 @@ lint: setup-test ## Check the sources: ansible-lint, ruff, mypy, documentation, 
 
 unit: setup-test ## Run the unit tests, which start no playbook and no server
 	@$(call heading,Unit tests)
-	@$(env); $(unit_tests) -n 2 --dist=worksteal tests/unit
+	@$(env); $(unit_tests) -n 2 --dist=worksteal $(if $(K),-k '$(K)') tests/unit
 
 integration: setup-test ## Run the tests that start a playbook, or a small server on loopback
 	@$(call heading,Integration tests)
@@ -137,8 +137,10 @@ test: setup-test ## What CI runs: the journey, lint, the unit tests, the validat
 	@$(MAKE) --no-print-directory -j2 TOGETHER=yes test-journey beside-journey
 	@$(call heading,Passed)
 
+# `make unit` also has the simulations' tests of themselves, and each fault in a restore that is in trouble already.
+in_ci = not (_rollout and (finds_a_ or find_a_fault)) and not (test_a_fault_at_every_call and (damaged or room or breaks))
 beside-journey:
-	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= lint unit prod-offline stand-ins
+	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= K='$(in_ci)' lint unit prod-offline stand-ins
 	@$(MAKE) --no-print-directory TOGETHER= molecule-quick
 
 prod-offline: setup-test
