@@ -23,33 +23,26 @@ nav:
       - Overview: index.md
       - tutorial.md
       - concepts.md
-      - guides/whole-system.md
-      - guides/replace-the-example.md
-      - guides/inventories.md
-      - Install, and add staging: guides/install.md
+      - guides/install.md
       - guides/first-run-errors.md
-      - guides/static-site.md
       - guides/move-from-compose.md
-      - guides/commands-compared.md
-      - guides/domains.md
-      - guides/production-checklist.md
+      - guides/whole-system.md
+      - guides/inventories.md
       - Português: pt-BR.md
       - guides/whole-system.pt-BR.md
-  - Every day:
-      - guides/operate.md
+  - Deploy:
       - guides/deploy-an-application.md
-      - guides/build-images.md
+      - guides/domains.md
+      - guides/secrets.md
       - guides/test-a-release.md
       - guides/update-images.md
-      - guides/roll-back-with-data.md
-      - guides/secrets.md
-      - guides/secrets-manager.md
-      - guides/logs.md
-      - guides/dump-and-import.md
-      - guides/work-in-a-team.md
-      - guides/previews.md
       - guides/github-actions.md
-      - guides/other-ci.md
+      - awx.md
+  - Operate:
+      - guides/operate.md
+      - guides/monitoring.md
+      - guides/people.md
+      - guides/security.md
       - guides/upgrade.md
   - Incidents:
       - runbooks.md
@@ -71,51 +64,32 @@ nav:
           - runbooks/backup-password-leaked.md
           - runbooks/images-vulnerable.md
       - Alerts: runbooks/alerts/*
-      - guides/training.md
   - Data:
       - guides/off-site-backups.md
-      - guides/back-up-volumes.md
-      - guides/run-a-database.md
+      - guides/roll-back-with-data.md
+      - guides/dump-and-import.md
       - guides/postgresql-extensions.md
       - guides/upgrade-postgresql.md
-      - guides/managed-services.md
-  - Monitoring and security:
-      - guides/monitoring.md
-      - guides/on-call.md
-      - guides/dashboards.md
-      - guides/self-healing.md
-      - guides/people.md
-      - guides/protect-the-edge.md
-      - guides/harden-and-audit.md
-      - guides/scan-images.md
-  - Growing:
-      - guides/move-to-another-server.md
+  - Grow:
       - guides/add-or-remove-a-host.md
-      - guides/load-balancer.md
-      - guides/grow-s3.md
       - guides/kubernetes.md
-      - awx.md
   - Reference:
       - reference/corrente.md
       - reference/applications.md
       - reference/http.md
       - reference/presets.md
       - reference/restores.md
-      - reference/sizes.md
-      - reference/files.md
       - reference/versions.md
+      - design/rollouts.md
       - validation.md
-      - reference/kubernetes.md
-      - reference/state.md
-      - reference/testing.md
-      - measurements.md
       - reference/playbooks/README.md
       - Roles and variables: reference/roles/*
+      - reference/testing.md
+      - measurements.md
   - Development:
       - contributing.md
       - guides/lab.md
-      - guides/add-a-tier.md
-      - guides/roll-your-own-service.md
       - reference/tier-descriptor.md
-      - dependencies.md
-      - Design: design/*
+      - guides/roll-your-own-service.md
+      - design/code.md
+      - reference/state.md

@@ -3,6 +3,7 @@
 # With `platform_make_missing` it first creates the secrets that the inventory lacks, and does what `images.yml` does.
 # It never replaces a secret, and creates none that deployed hosts may depend on. Commit the vault and the lock file.
 # A job of CI or AWX cannot keep these files, and stops if it would have to write one.
+#
 # Options:
 # - `deploy_app`: deploy only this application. If another one has to change too, the plan says why.
 # - `deploy_overwrite`: `true` deploys this checkout although it lacks what was deployed last.

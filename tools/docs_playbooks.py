@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Write the reference of the playbooks from their header comments: an index, and a section for each.
+"""Write the reference of the playbooks from their header comments: a section for each.
 
 tools/docs_playbooks.py            write the page
 tools/docs_playbooks.py --check    change nothing, exit 1 if it differs
 
-The header is the first block of comments. It is Markdown, and its first sentence is the summary. Indented lines are commands, unless they continue a list item.
+The header is the first block of comments. It is Markdown. Indented lines are commands, unless they continue a list item.
 """
 
 from __future__ import annotations
@@ -20,7 +20,6 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 PAGE = "docs/reference/playbooks/README.md"
-# The index leads with these, in this order.
 MOST_USED = ("site", "plan", "status", "rolling_update", "rollback", "backup", "restore", "maintenance")
 IN_A_PROJECT = r"ansible-playbook playbooks/(\w+)\.yml -i inventories/prod"
 
@@ -60,28 +59,22 @@ def blocks(lines: t.Iterable[str]) -> t.Iterator[str]:
 
 
 def page(playbooks: Path) -> str:
-    sections, rows = [], {}
+    sections = []
     for path in sorted(playbooks.glob("*.yml")):
         parts = list(blocks(header(path.read_text(encoding="utf-8"))))
         if not parts:
             raise SystemExit(f"playbooks/{path.name} has no header comment. Say what it does, and show a command.")
-        sections += [f"## {path.stem}", *parts, f"Source: [playbooks/{path.name}](../../../playbooks/{path.name})"]
-        summary = re.split(r"(?<=\.)\s", " ".join(parts[0].split()))[0].replace("|", "\\|")
-        rows[path.stem] = f"| [{path.name}](#{path.stem}) | {summary} |"
+        # The page's introduction has the command without options.
+        known = ("Options:", f"```sh\ncorrente playbook {path.stem}\n```")
+        sections += [f"## {path.stem}", *(part for part in parts if part not in known)]
     origin = "<!-- Written by tools/docs_playbooks.py from the header comments in playbooks/. -->"
     about = (
-        "Run one with `corrente playbook NAME`, and give options with `-e name=value`. With Ansible alone, run\n"
-        "`ansible-playbook playbooks/NAME.yml -i inventories/prod` in your project's directory.\n"
-        "In a minimal project, run `novacorrente.platform.NAME` in place of the file.\n"
-        "A project has no file for `init.yml` and `lab.yml`. Run `init` as `ansible-playbook novacorrente.platform.init`."
+        "Run one with `corrente playbook NAME`, and give the options that it lists with `-e name=value`. With Ansible\n"
+        "alone, run `ansible-playbook playbooks/NAME.yml -i inventories/prod`, or `novacorrente.platform.NAME` if your\n"
+        "project lacks that file."
     )
-    first = table("most used", (rows[name] for name in MOST_USED if name in rows))
-    others = table("all others", (row for name, row in rows.items() if name not in MOST_USED))
-    return "\n\n".join(["# Playbooks", origin, about, first, others, *sections]) + "\n"
-
-
-def table(title: str, rows: t.Iterable[str]) -> str:
-    return "\n".join([f"| {title} | purpose |", "|---|---|", *rows])
+    first = f"The most used are {', '.join(f'[{name}](#{name})' for name in MOST_USED)}."
+    return "\n\n".join(["# Playbooks", origin, about, first, *sections]) + "\n"
 
 
 def main() -> int:

@@ -107,8 +107,7 @@ def test_a_header_becomes_a_section(tmp_path: pathlib.Path) -> None:
     header = ["Does <it>. Safely.", "  run <it>      at once", "Options:", "- `a=<b>`: one", "  more"]
     (tmp_path / "one.yml").write_text("---\n" + "".join(f"# {line}\n" for line in header) + "\n# About the play.\n- hosts: all\n")
     written = page(tmp_path)
-    assert "## one\n\nDoes &lt;it>. Safely.\n\n```sh\nrun <it>  # at once\n```\n\nOptions:\n\n- `a=<b>`: one\n  more\n\nSource:" in written
-    assert "| [one.yml](#one) | Does &lt;it>. |" in written
+    assert "## one\n\nDoes &lt;it>. Safely.\n\n```sh\nrun <it>  # at once\n```\n\n- `a=<b>`: one\n  more\n" in written
     (tmp_path / "two.yml").write_text("---\n- hosts: all\n")
     with pytest.raises(SystemExit, match="two.yml has no header"):
         page(tmp_path)

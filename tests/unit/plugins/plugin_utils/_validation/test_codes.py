@@ -4,17 +4,15 @@
 from __future__ import annotations
 
 import pathlib
+import re
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.codes import CODES, ERROR
 
 
 def test_all_codes_are_documented_with_their_level() -> None:
     page = pathlib.Path(__file__).resolve().parents[5] / "docs" / "validation.md"
-    rows = {}
-    for line in page.read_text(encoding="utf-8").splitlines():
-        cells = [cell.strip() for cell in line.strip("|").split("|")]
-        if line.startswith("| `") and len(cells) >= 4:
-            rows[cells[0].strip("`")] = (cells[1], cells[2])
-    expected = {code: (entry.level, "yes" if entry.acceptable else "no" if entry.level == ERROR else "-") for code, entry in CODES.items()}
-    assert rows == expected
-    assert list(rows) == list(expected)
+    documented = []
+    for title, items in re.findall(r"(?m)^### (.*)\n\n((?:- .*\n)+)", page.read_text(encoding="utf-8")):
+        names = re.findall(r"`(\w+)`", "".join(item.partition(":")[0] for item in items.splitlines()))
+        documented += [(name, "error" in title.lower(), "accept" in title) for name in names]
+    assert sorted(documented) == sorted((code, entry.level == ERROR, entry.acceptable) for code, entry in CODES.items())
