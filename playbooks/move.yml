@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Moves a one-host platform to another server while it serves. Put the new server into `hosts.yml` first.
 #   ansible-playbook playbooks/move.yml -i inventories/prod -e move_from=203.0.113.5
-# Run it again after an interruption. The old server then forwards visitors until `move_finish.yml`. See docs/guides/move-to-another-server.md.
+# Run it again after an interruption. The old server then forwards visitors until `move_finish.yml`.
+# See docs/guides/add-or-remove-a-host.md#move-to-another-server.
 #
 # Options:
 # - `move_from` (required): the old server for SSH, as `host` or `host:port`.

@@ -33,7 +33,7 @@ applications:
   minutes: 11
   paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
           "plugins/*/_edge", "plugins/*/_host", "plugins/*/_updates", programs/copies, cli/corrente/compose,
-          "plugins/*/_release", cli/corrente/commands/update.py, docs/guides/previews.md, docs/guides/update-images.md]
+          "plugins/*/_release", cli/corrente/commands/update.py, docs/guides/test-a-release.md, docs/guides/update-images.md]
 imported:
   run: pytest -m "not rare" tests/e2e/one_host/test_imported_projects.py
   lane: one-host
@@ -45,7 +45,7 @@ incidents:
     tests/e2e/one_host/test_boot.py
   lane: one-host
   minutes: 9
-  paths: [docs/runbooks, docs/guides/run-a-database.md, playbooks, roles/app, roles/backup, programs/copies,
+  paths: [docs/runbooks, docs/guides/deploy-an-application.md, playbooks, roles/app, roles/backup, programs/copies,
           programs/ops, "plugins/*/_copies", examples/mariadb]
 team:
   run: pytest tests/e2e/one_host/test_team.py
@@ -287,7 +287,7 @@ move:
   minutes: 26
   rare: true
   paths: [roles/move, programs/move, cli/corrente/commands/move.py, cli/corrente/new_servers.py,
-          docs/guides/move-to-another-server.md]
+          docs/guides/add-or-remove-a-host.md]
 upgrade-projects:
   run: pytest tests/e2e/upgrade/test_released_project.py tests/e2e/upgrade/test_release_0_4.py
   lane: one-host
@@ -317,7 +317,7 @@ own-application:
   lane: alone
   minutes: 35
   rare: true
-  paths: [docs/guides/replace-the-example.md, tests/e2e/apps/images/own]
+  paths: [docs/reference/presets.md, tests/e2e/apps/images/own]
 shipped:
   run: pytest tests/e2e/shipped
   lane: alone

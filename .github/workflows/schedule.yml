@@ -50,7 +50,7 @@ jobs:
           VAULT_PASSWORD: ${{ secrets.VAULT_PASSWORD }}
           SOPS_AGE_KEY: ${{ secrets.SOPS_AGE_KEY }}
           KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG_CONTENT }}
-      # The runner needs the scanners: see docs/guides/scan-images.md of the collection.
+      # The runner needs the scanners: see docs/guides/update-images.md#scan-images of the collection.
       - name: Scan the images that run
         if: "!cancelled() && vars.SCAN_IMAGES == 'true'"
         run: tools/ci run "$ENVIRONMENT"

@@ -78,7 +78,7 @@ class ActionModule(ActionBase):
         images = {(repository_of(image), image.digest): image for image in (pinned(reference, access) for reference in references)}
         due = [image for key, image in images.items() if key not in known and not any(matches(key[0], pattern) for pattern in args["ignored"])]
         if due and (absent := programs.missing(bool(args["signatures"]))):
-            raise AnsibleActionFail(f"The controller lacks {', '.join(absent)}, so images cannot be checked. See docs/guides/scan-images.md.")
+            raise AnsibleActionFail(f"The controller lacks {', '.join(absent)}, so images cannot be checked. See docs/guides/update-images.md#scan-images.")
         hosts = task_vars["groups"].get("registry") or ()
         listed = [entry for host in hosts for entry in plain(task_vars["hostvars"][host].get("registry_images") or [])]
         reports, database = (pathlib.Path(args[name]).absolute() for name in ("reports", "database"))

@@ -18,7 +18,7 @@ description:
 requirements:
   - The collection kubernetes.core and the Python package kubernetes, where the module runs.
 notes:
-  - C(docs/reference/kubernetes.md) lists the reason codes, and what to do about each.
+  - C(docs/guides/kubernetes.md) lists the reason codes, and what to do about each.
 extends_documentation_fragment:
   - novacorrente.platform.gate
 options:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Backs up several stores at one moment: for the schedule, for a recovery point, and before a restore.
 
-Stores without a log give a snapshot of that moment, and the others their position. docs/design/backups.md explains it.
+Stores without a log give a snapshot of that moment, and the others their position. docs/reference/restores.md explains it.
 """
 
 from __future__ import annotations

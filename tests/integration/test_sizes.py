@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The table of hosts in docs/reference/sizes.md says what validation counts."""
+"""The table of hosts in docs/reference/versions.md says what validation counts."""
 
 from __future__ import annotations
 

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The edits of docs/guides/replace-the-example.md, made in a copy of inventories/prod."""
+"""The edits of docs/reference/presets.md, made in a copy of inventories/prod."""
 
 import re
 
 import yaml
 from plays import REPOSITORY
 
-GUIDE = (REPOSITORY / "docs/guides/replace-the-example.md").read_text()
+GUIDE = (REPOSITORY / "docs/reference/presets.md").read_text()
 TRACKER, FORECAST = re.findall(r"(?s)```yaml\n(.*?)```", GUIDE)
 ALL = ["node1", "node2", "node3"]
 # By entry: the groups that change, and the risks that are added.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The tables of docs/reference/sizes.md, and the platforms of one host that they describe."""
+"""The tables of docs/reference/versions.md, and the platforms of one host that they describe."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ WEB = {"image": "shop:1", "hosts": "app", "port": 8080, "routes": ["/"]}
 
 
 def table(name: str) -> list[list[str]]:
-    text = (REPOSITORY / "docs/reference/sizes.md").read_text().partition(f"<!-- {name} -->\n")[2].partition("\n\n")[0]
+    text = (REPOSITORY / "docs/reference/versions.md").read_text().partition(f"<!-- {name} -->\n")[2].partition("\n\n")[0]
     return [[cell.strip() for cell in line.strip("|").split("|")] for line in text.splitlines()[2:]]
 
 

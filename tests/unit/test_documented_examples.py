@@ -26,7 +26,7 @@ def examples(page):
     return [yaml.safe_load(textwrap.dedent(block)) for block in re.findall(r"(?s)```yaml\n(.*?)```", (ROOT / page).read_text())]
 
 
-@pytest.mark.parametrize("page", ["deploy-an-application", "kubernetes", "lab", "run-a-database"])
+@pytest.mark.parametrize("page", ["deploy-an-application", "kubernetes", "lab"])
 def test_the_applications_are_valid(page):
     sources = catalog_sources.own_sources()
     groups = {source.name: ["host"] for source in sources}
@@ -65,14 +65,14 @@ def test_the_readme_shows_real_output(name):
 
 
 def test_the_guide_shows_the_tier_that_the_lab_runs():
-    shown = examples("docs/guides/add-a-tier.md")
+    shown = examples("docs/reference/tier-descriptor.md")
     for name in ("meta/tier.yml", "tasks/main.yml", "tasks/gate.yml"):
         assert yaml.safe_load((GREETER / name).read_text()) in shown, name
     assert descriptor.problems(shown[0]) == []
 
 
 def test_the_offer_of_the_guide_gives_its_url():
-    (example,) = [example for example in examples("docs/guides/add-a-tier.md") if "offers" in example]
+    (example,) = [example for example in examples("docs/reference/tier-descriptor.md") if "offers" in example]
     assert descriptor.problems(example) == []
     offer = descriptor.complete(example)["offers"]
     fields = services.fields_of("my-shop", {}, offer, {"addresses": {}}, "seed", "")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Limits follow the host, as docs/reference/sizes.md says."""
+"""Limits follow the host, as docs/reference/versions.md says."""
 
 from __future__ import annotations
 

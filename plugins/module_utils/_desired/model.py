@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The record of what should run, and what is observed on a host. docs/design/desired-state.md explains them.
+"""The record of what should run, and what is observed on a host. docs/reference/state.md#the-record-of-what-should-run explains them.
 
 Private to this collection.
 """

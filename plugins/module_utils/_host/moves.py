@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a host has noted about a move of its platform (docs/design/moves.md). Private to this collection."""
+"""What a host has noted about a move of its platform (docs/guides/add-or-remove-a-host.md#how-a-move-works). Private to this collection."""
 
 from __future__ import annotations
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The releases of a member as they are stored on its host, and which of them is staged, current, known good, or the target of a rollback.
 
-docs/design/releases.md shows the directory. Private to this collection.
+docs/reference/state.md#releases shows the directory. Private to this collection.
 """
 
 from __future__ import annotations

@@ -203,7 +203,7 @@ def common_problem(name: str, service: str, option: str, others: str) -> AppProb
     fix = f"If that is meant, write {option}: shared among the options of {service} in the uses of {name}. "
     if option == "graph":
         problem = f"is not set, and {name} can read and delete all that {others} store in the only graph"
-        fix += "Otherwise give one of them a server of its own: docs/guides/run-a-database.md."
+        fix += "Otherwise give one of them a server of its own: docs/guides/deploy-an-application.md#stateful-images."
     else:
         problem = f"is not set, and {name} and {others} get each other's messages on channels of the same name"
         fix += "If it needs no pub/sub, write channels: none, which restarts the server."

@@ -1,6 +1,6 @@
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The limits of the files that users bring, as docs/reference/files.md states them. Pure.
+"""The limits of the files that users bring, as docs/validation.md#limits-of-files states them. Pure.
 
 Private to this collection.
 """

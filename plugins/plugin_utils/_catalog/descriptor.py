@@ -411,7 +411,7 @@ DESCRIPTOR: Spec = {
     "certificate": optional("Each member gets a certificate of the private CA.", CERTIFICATE),
     "uses": names("Tiers that it connects to."),
     "offers": optional(
-        "What an application gets if it names this service in `uses`. Its texts are templates: docs/guides/add-a-tier.md lists their {fields}.", OFFERS
+        "What an application gets if it names this service in `uses`. Its texts are templates: docs/reference/tier-descriptor.md lists their {fields}.", OFFERS
     ),
     "update": section("How its members change.", UPDATE),
     "gate": section("How its gate is asked.", GATE),

@@ -135,7 +135,7 @@ def check_previews(findings: Findings, inventory: Inventory, host: str) -> None:
         if not inventory.groups.get("backup"):
             raise Problem(names[0], settings.domain, "needs backups", "previews with a host in the group backup")
     except Problem as refused:
-        fix = "Correct it. docs/guides/previews.md has an example."
+        fix = "Correct it. docs/guides/test-a-release.md#previews has an example."
         report(findings, spec.AppProblem("", "", refused.value, refused.problem, refused.accepted, root=refused.variable, fix=fix), [host])
 
 

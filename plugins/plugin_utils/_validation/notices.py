@@ -43,7 +43,7 @@ NOTICES = (
         ("host_hardening", "edge_waf_mode"),
         "basic",
         "The web application firewall and the hardening of hosts are off.",
-        "Set it to standard (docs/guides/protect-the-edge.md).",
+        "Set it to standard (docs/guides/security.md).",
     ),
     Notice(
         "platform_observability",

@@ -5,7 +5,7 @@ argument_specs:
     short_description: Run an entry of platform_apps on Kubernetes
     description:
       - Compares the application that the variable C(tier) names with its cluster. The rollout includes this role once for each such application.
-      - C(docs/reference/kubernetes.md) lists the keys.
+      - C(docs/guides/kubernetes.md) lists the keys.
     author:
       - Nova Corrente platform team
     version_added: 0.3.0

@@ -52,7 +52,7 @@ edge_websocket_timeout_seconds: 3600
 edge_reload_grace_seconds: 60
 edge_stop_grace_seconds: 10
 
-# Protection: docs/guides/protect-the-edge.md.
+# Protection: docs/guides/security.md.
 edge_waf_mode: "{{ {'hardened': 'detect', 'standard': 'standard', 'strict': 'block'}.get(platform_security_profile, 'off') }}"
 edge_waf_lenient: "{{ platform_security_profile == 'standard' }}"
 edge_waf_applications: {}

@@ -105,7 +105,7 @@ __host_firewall_unlimited: >-
   {{ (edge_unlimited_networks | default([]) + __platform_proxy_networks + edge_load_balancer_networks | default([]))
      | reject('search', ':') | unique | sort }}
 
-# With host_hardening. docs/guides/harden-and-audit.md says what is left out of the baselines, and why.
+# With host_hardening. docs/guides/security.md#harden-and-audit-the-hosts says what is left out of the baselines, and why.
 __host_hardening_packages: "{{ ['aide', 'libpam-pwquality'] + ([] if __host_is_container else ['apparmor', 'auditd']) }}"
 __host_hardening_sysctl:
   net.ipv4.conf.all.log_martians: 1

@@ -7,7 +7,7 @@
 
 - name: Refuse the rollout if an image is refused
   ansible.builtin.fail:
-    msg: "{{ ['Images are refused, and nothing has been changed. See docs/guides/scan-images.md.']
+    msg: "{{ ['Images are refused, and nothing has been changed. See docs/guides/update-images.md#scan-images.']
       + image_scan_result.problems | default([image_scan_result.msg | default('')]) }}"
   when: image_scan_result.problems | default([true]) | length > 0
   run_once: true  # noqa run-once -- no host is asked

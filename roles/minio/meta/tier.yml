@@ -33,7 +33,7 @@ update:
     - difference: "single-drive: "
       advice: >-
         with these hosts in the group minio and these minio_drives it would start without its objects. To grow from one
-        host, run playbooks/minio_grow.yml (docs/guides/grow-s3.md). Otherwise undo the change in the inventory.
+        host, run playbooks/minio_grow.yml (docs/guides/add-or-remove-a-host.md#grow-s3-to-three-hosts). Otherwise undo the change in the inventory.
 backend: {name: s3, mode: tcp, port: 9000, health: /minio/health/cluster/read, timeout_seconds: 300}
 validation:
   rule: minio

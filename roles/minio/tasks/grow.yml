@@ -63,7 +63,7 @@
           - >-
             MinIO has not grown, and no object is lost. {{ inventory_hostname }}:
             {{ ansible_failed_result.stderr | default('') | trim or hold_cause }}
-            Run this again. docs/guides/grow-s3.md says how to stay on one host.
+            Run this again. docs/guides/add-or-remove-a-host.md#grow-s3-to-three-hosts says how to stay on one host.
 
 - name: Check the new nodes while the single one serves
   when: *no_problem

@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# A dashboard for Grafana: docs/guides/dashboards.md.
+# A dashboard for Grafana: docs/guides/monitoring.md#dashboards.
 title: MongoDB
 panels:
   - title: State (1 is primary, 2 is secondary)

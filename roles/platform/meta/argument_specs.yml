@@ -54,7 +54,7 @@ argument_specs:
       platform_kubernetes:
         type: dict
         default: {}
-        description: Kubernetes clusters that applications can run on, by name, the same on all hosts. C(docs/reference/kubernetes.md) lists their keys.
+        description: Kubernetes clusters that applications can run on, by name, the same on all hosts. C(docs/guides/kubernetes.md) lists their keys.
       platform_second_app_secret:
         type: str
         default: ""

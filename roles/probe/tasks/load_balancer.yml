@@ -36,6 +36,6 @@
   ansible.builtin.debug:
     msg: >-
       WARNING: {{ __probe_unreached | join(' and ') }}: the load balancer does not lead to the edge. Compare its ports,
-      its health check and its PROXY protocol with docs/guides/load-balancer.md, check edge_load_balancer_networks, and
+      its health check and its PROXY protocol with docs/guides/domains.md#a-load-balancer, check edge_load_balancer_networks, and
       deploy again.
   when: __probe_unreached | length > 0

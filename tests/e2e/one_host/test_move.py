@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/guides/move-to-another-server.md, while clients keep the first server's address, and then a recovery.
+"""docs/guides/add-or-remove-a-host.md, while clients keep the first server's address, and then a recovery.
 
 The platform has MariaDB, a job for each minute, and a bucket. The new servers admit only the user admin.
 """
@@ -19,7 +19,7 @@ from harness import bucket, lab_hosts, one_host, orders, pages, support, user_pr
 
 pytestmark = [pytest.mark.long, pytest.mark.rare]
 
-GUIDE, LOG = "docs/guides/move-to-another-server.md", support.OUTPUT / "move.log"
+GUIDE, LOG = "docs/guides/add-or-remove-a-host.md", support.OUTPUT / "move.log"
 FIRST, SECOND, THIRD = one_host.HOST, *one_host.SPARE_HOSTS
 
 

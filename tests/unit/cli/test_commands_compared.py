@@ -8,7 +8,7 @@ import corrente_commands
 import pytest
 from plays import REPOSITORY
 
-PAGE = (REPOSITORY / "docs/guides/commands-compared.md").read_text()
+PAGE = (REPOSITORY / "docs/guides/move-from-compose.md").read_text()
 TABLE = PAGE.partition("## Commands")[2].partition("## Terms")[0]
 LAST_CELLS = re.findall(r"(?m)\|([^|\n]*)\|$", TABLE)[2:]
 

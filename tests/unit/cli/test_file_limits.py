@@ -62,7 +62,7 @@ def test_the_depth_counts_through_aliases():
 
 
 def test_the_manual_states_the_limits():
-    page = (REPOSITORY / "docs/reference/files.md").read_text()
+    page = (REPOSITORY / "docs/validation.md").read_text()
     numbers = (input_limits.MAX_VALUES, input_limits.MAX_DEPTH, dotenv.MAX_VARIABLES, reader.MAX_SERVICES)
     for limit in (*numbers, interpolation.MAX_NESTING, interpolation.MAX_REFERENCES):
         assert f"| {limit:,} |" in page

@@ -1,5 +1,5 @@
 ---
-# The example application. To run your own, delete this file: docs/guides/replace-the-example.md.
+# The example application. To run your own, delete this file: docs/reference/presets.md#replace-the-example.
 # All variables: the README of the roles api, frontend, worker and scheduler.
 example_application: true
 registry_sources:

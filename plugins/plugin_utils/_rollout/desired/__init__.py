@@ -1,2 +1,2 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads and changes the record of what should run (docs/design/desired-state.md)."""
+"""Reads and changes the record of what should run (docs/reference/state.md#the-record-of-what-should-run)."""

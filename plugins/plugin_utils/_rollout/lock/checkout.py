@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Checks that this checkout has all that was deployed last (docs/guides/work-in-a-team.md)."""
+"""Checks that this checkout has all that was deployed last (docs/guides/people.md#stale-clones)."""
 
 from __future__ import annotations
 
