@@ -228,3 +228,11 @@ def test_output_may_differ_only_in_numbers_and_omitted_lines(printed, fits):
 def test_commands_are_found_in_blocks_lists_and_tables():
     text = "    a \\\n      -b\n\n1. `name`\n\n    ```sh\n    c\n    d\n    ```\n| `key: value` | `X=1 e -f` |"
     assert runbook_text.commands(text) == ["a -b", "c", "d", "X=1 e -f"]
+
+
+def test_a_label_begins_a_part_of_a_section():
+    text = "Title\n\n**Check:** a\n\n**Action:** b\n\n**Never** c\n"
+    assert [runbook_text.part(text, label).split() for label in ("Check", "Action")] == [["a"], ["b", "**Never**", "c"]]
+    assert runbook_text.part("Title\n\nb", "Action") == "Title\n\nb"
+    with pytest.raises(KeyError):
+        runbook_text.part("Title\n\nb", "Check")

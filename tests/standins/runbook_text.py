@@ -24,6 +24,12 @@ def spans(text: str) -> list[str]:
     return [match["span"] for match in CODE.finditer(text) if match["span"]]
 
 
+def part(section: str, label: str) -> str:
+    """Returns the text from a label such as **Check:** to the next one. A section without labels is one action."""
+    whole, *labelled = re.split(r"(?m)^\*\*(Check|Action|Verification):\*\*", section)
+    return (dict(zip(labelled[::2], labelled[1::2], strict=True)) or {"Action": whole})[label]
+
+
 def filled(command: str, values: dict[str, str]) -> str:
     """With a value for each <placeholder>. The example of a time is one too."""
     return re.sub(r"<([\w ]+)>", lambda match: values[match[1]], command.replace(EXAMPLE_TIME, "<time>"))
