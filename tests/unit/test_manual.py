@@ -17,6 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPOSITORY_URL = "https://github.com/novacorrente/platform/blob/main/"
+ALERTS = "docs/runbooks/alerts.md"
 RULES = "etc/prometheus/platform/rules"
 
 
@@ -67,8 +68,10 @@ def test_the_pages_that_the_code_names_exist() -> None:
     named = set()
     for path in files(*(f"{folder}/**/*" for folder in ("cli", "playbooks", "plugins", "programs", "roles"))):
         if path.suffix in (".py", ".yml", ".j2"):
-            named.update(re.findall(r"docs/(?:design|guides|reference|runbooks)/[\w/-]+\.md", path.read_text("utf-8")))
-    assert named and [name for name in named if not (ROOT / name).exists()] == []
+            pattern = r"(docs/(?:design|guides|reference|runbooks)/[\w/-]+\.md)(?:#([\w-]+))?"
+            named.update(re.findall(pattern, path.read_text("utf-8")))
+    assert named and [name for name, _anchor in named if not (ROOT / name).exists()] == []
+    assert [(name, anchor) for name, anchor in named if anchor and anchor not in anchors(ROOT / name)] == []
 
 
 def test_every_alert_links_to_its_runbook() -> None:
@@ -80,9 +83,11 @@ def test_every_alert_links_to_its_runbook() -> None:
     on["hostvars"] = {host: {**given, **on} for host, given in inventory()[1].items()}
     rules = [rule for path in templates for rule in alert_rules(path.stem, **on)] + alert_rules("tiers.yml", __prometheus_tiers=tiers)
     for rule in rules:
-        assert rule["annotations"].get("runbook_url") == f"{REPOSITORY_URL}docs/runbooks/alerts/{rule['alert']}.md"
+        assert rule["annotations"].get("runbook_url") == f"{REPOSITORY_URL}{ALERTS}#{rule['alert'].lower()}"
         assert rule["annotations"]["summary"]
-    assert {rule["alert"] for rule in rules} == {page.stem for page in files("docs/runbooks/alerts/*.md")}
+    # The scan of the images sends its alert without a rule.
+    names = {"ImagesVulnerable", *(rule["alert"] for rule in rules)}
+    assert re.findall(r"(?m)^## (.*)", without_blocks(ROOT / ALERTS)) == sorted(names)
 
 
 def test_rules_of_other_tiers_stay_as_they_are() -> None:
@@ -94,7 +99,7 @@ def test_rules_of_other_tiers_stay_as_they_are() -> None:
 def test_every_runbook_is_in_the_index() -> None:
     index = (ROOT / "docs/runbooks.md").read_text(encoding="utf-8")
     for page in files("docs/runbooks/**/*.md"):
-        assert f"]({page.relative_to(ROOT / 'docs')})" in index, page
+        assert re.search(rf"\]\({page.relative_to(ROOT / 'docs')}[#)]", index), page
 
 
 def test_every_playbook_has_a_section_in_the_reference() -> None:

@@ -78,7 +78,7 @@ def backups_command(project: Project, tiers: tuple[str, ...], app: str | None, n
         if name not in stores:
             raise Failure(f"There is no backup of {name!r}.", f"Accepted is any of {', '.join(stores)}.")
     if now:
-        advice = "docs/runbooks/alerts/BackupFailing.md says what to do about each cause."
+        advice = "docs/runbooks/alerts.md#backupfailing says what to do about each cause."
         playbooks.play(project, "backup", quiet=as_json, advice=advice, backup_tier=",".join(names))
         stores = stores_of(project)
     groups = []

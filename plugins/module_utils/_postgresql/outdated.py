@@ -80,6 +80,6 @@ def collation_warnings(database: str, changed: t.Sequence[Collation]) -> list[st
     statements = " ".join([*sorted(rebuilds), *refreshes])
     return [
         f"postgresql_image may have another sort order than the indexes in the database {database} were built with. "
-        "Queries can miss rows, and unique indexes can accept duplicates. See docs/runbooks/postgresql-collation.md. "
+        "Queries can miss rows, and unique indexes can accept duplicates. See docs/runbooks/postgresql-recovery.md#the-sort-order-has-changed. "
         f"In that database, run: {statements}"
     ]

@@ -62,4 +62,4 @@ def report(restored: t.Mapping[str, Values], started: t.Mapping[str, str], host:
     until = min(found["until"] for found in restored.values())
     lines.append(f"The live data is unchanged. All this is removed at {until}, or earlier by:")
     lines.append(f"  {command} playbook restore_beside -e restore_end=true")
-    return [*lines, "docs/runbooks/recover-single-items.md says how to copy rows and files back."]
+    return [*lines, "docs/runbooks/restore.md#copy-single-items says how to copy rows and files back."]

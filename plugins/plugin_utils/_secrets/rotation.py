@@ -42,7 +42,7 @@ AT_ONCE = {
 }
 KNOWN = {*REDIS_USERS, *LOGINS, *AT_ONCE, PASSPHRASE, "mongodb_admin_password", "mongodb_keyfile", "neo4j_password"}
 REFUSED = {
-    "backup_encryption_password": "it opens the existing backups (docs/runbooks/backup-password-leaked.md)",
+    "backup_encryption_password": "it opens the existing backups (docs/runbooks/security.md#a-backup-password-has-leaked)",
     "minio_root_password": "all nodes of MinIO have to stop together (inventories/README.md)",
 }
 # Its members refuse each other's sessions until all have the new one, which the probe and the canary would take for a bad release.

@@ -23,7 +23,7 @@
           - labels: {alertname: ImagesVulnerable, severity: warning, tier: images, platform: "{{ platform_name }}"}
             annotations:
               summary: "The scan of the running images has {{ __image_scan_problems | length }} findings. {{ __image_scan_problems[:3] | join('; ') }}"
-              runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/images-vulnerable.md
+              runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#imagesvulnerable
             endsAt: "{{ '%Y-%m-%dT%H:%M:%SZ' | strftime(now().timestamp() + (image_scan_alert_hours | int * 3600 if __image_scan_problems else 0), utc=true) }}"
       # A scan of some hosts cannot end the alert.
       loop: "{{ platform_alertmanager_urls if __image_scan_problems or not ansible_limit | default('') else [] }}"

@@ -22,4 +22,4 @@ alerts:
     labels: {severity: warning, tier: logsearch}
     annotations:
       summary: "The search page on {{ $labels.member }} lacks lines that the log store has."
-      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/LogSearchBehind.md
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#logsearchbehind

@@ -115,7 +115,7 @@ alerts:
     labels: {severity: critical}
     annotations:
       summary: PostgreSQL has no primary, so applications can neither read nor write.
-      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlNoPrimary.md
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#postgresqlnoprimary
   # Without a replica the primary acknowledges no commit.
   - alert: PostgresqlReplicaMissing
     expr: sum by (tier) (patroni_postgres_streaming) == 0 and count by (tier) (up{tier="postgresql", port="8008"}) > 1
@@ -123,7 +123,7 @@ alerts:
     labels: {severity: critical}
     annotations:
       summary: No replica of PostgreSQL follows the primary, so writes wait.
-      runbook_url: &replica https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlReplicaMissing.md
+      runbook_url: &replica https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#postgresqlreplicamissing
   - alert: PostgresqlReplicaMissing
     expr: patroni_primary + patroni_postgres_streaming == 0
     for: 10m
@@ -137,14 +137,14 @@ alerts:
     labels: {severity: warning}
     annotations:
       summary: "PostgreSQL on {{ $labels.member }} is {{ $value | humanize1024 }}B behind the primary."
-      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlReplicaLagging.md
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#postgresqlreplicalagging
   - alert: PostgresqlFailoverDisabled
     expr: max by (tier) (patroni_is_paused) == 1 or max by (tier) (patroni_failsafe_mode_is_active) == 1
     for: 10m
     labels: {severity: warning}
     annotations:
       summary: Patroni is paused or cannot reach etcd, so a lost primary would not be replaced.
-      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlFailoverDisabled.md
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#postgresqlfailoverdisabled
   # Fires at half of the limit, at which the server removes the log to protect its disk.
   - alert: PostgresqlWalAccumulating
     expr: >-
@@ -153,14 +153,14 @@ alerts:
     labels: {severity: critical}
     annotations:
       summary: "The write-ahead log for {{ $labels.slot_name }} is not collected, and has reached {{ $value | humanizePercentage }} of its limit."
-      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlWalAccumulating.md
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#postgresqlwalaccumulating
   - alert: PostgresqlConnectionsFull
     expr: sum by (tier, member) (pg_stat_database_numbackends) / max by (tier, member) (pg_settings_max_connections) > 0.85
     for: 5m
     labels: {severity: warning}
     annotations:
       summary: "PostgreSQL on {{ $labels.member }} uses {{ $value | humanizePercentage }} of its connections."
-      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlConnectionsFull.md
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#postgresqlconnectionsfull
   # The exporter's name says seconds. The value is a number of transactions, and the server stops at about 2.1e9.
   - alert: PostgresqlWraparound
     expr: max by (tier, datname) (pg_database_wraparound_age_datfrozenxid_seconds) > 1e9
@@ -168,7 +168,7 @@ alerts:
     labels: {severity: critical}
     annotations:
       summary: "The database {{ $labels.datname }} has used half of its transaction IDs without a complete vacuum."
-      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts/PostgresqlWraparound.md
+      runbook_url: https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md#postgresqlwraparound
 backup:
   driver: postgresql
   schedule: "*:0/5"

@@ -59,7 +59,7 @@ class Missing:
             return f"{subject}, but it has backups up to {self.newest}."
         if self.unlisted:
             return f"{subject}, and its backups cannot be listed. {self.unlisted}"
-        without = "No repository has its backups, so first see docs/runbooks/site-lost.md#without-a-bucket."
+        without = "No repository has its backups, so first see docs/runbooks/lost-hosts.md#without-a-bucket."
         return f"{subject}, but {self.known}. {without}" if self.known else ""
 
 

@@ -57,7 +57,7 @@ def removal(known: Tiers, catalog: Tiers, groups: Groups, host: str, present: t.
     still = dict.fromkeys([*(entry["group"] for entry in placed), *(name for name in MANAGED_GROUPS if host in groups.get(name, ()))])
     problems = [f"remove_host is {host}, which is still in the groups {', '.join(still)}. Take it out of them, and keep it in the inventory."] * bool(still)
     fixed = [name for name in present if name in known and name in catalog and known[name]["members"]["fixed"]]
-    problems += [f"remove_host is {host}, a member of {name}. Those can be replaced, but not removed: see docs/runbooks/member-lost.md." for name in fixed]
+    problems += [f"remove_host is {host}, a member of {name}. Those can be replaced, but not removed: see docs/runbooks/lost-hosts.md." for name in fixed]
     callers_first = [name for name in present if name not in catalog]
     callers_first += [name for name in reversed(list(catalog)) if name in present]
     first = sorted(callers_first, key=lambda name: -known[name]["order"] if name in known else -50)

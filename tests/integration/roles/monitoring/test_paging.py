@@ -27,7 +27,7 @@ QUICK = {
     r'(for"?: "?)\d+m': r"\g<1>1s",
     r'(interval"?: "?|scrape_timeout: )1?5s': r"\g<1>1s",
 }
-RUNBOOKS = "https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts"
+RUNBOOKS = "https://github.com/novacorrente/platform/blob/main/docs/runbooks/alerts.md"
 NOW = datetime.datetime.now(datetime.UTC)
 
 
@@ -80,7 +80,7 @@ def alertmanagers(site, *hosts):
 def fire(site, name, hosts=("ops1",), summary="", **labels):
     labels = {"alertname": name, "severity": "critical", "platform": "test", **labels}
     for host in hosts:
-        site.ask(host, 9093, "/api/v2/alerts", [{"labels": labels, "annotations": {"summary": summary, "runbook_url": f"{RUNBOOKS}/{name}.md"}}])
+        site.ask(host, 9093, "/api/v2/alerts", [{"labels": labels, "annotations": {"summary": summary, "runbook_url": f"{RUNBOOKS}#{name.lower()}"}}])
 
 
 def test_a_dead_member_a_lagging_secondary_and_a_failing_application_page_and_escalate(tmp_path, inbox):
@@ -104,7 +104,7 @@ def test_a_dead_member_a_lagging_secondary_and_a_failing_application_page_and_es
         pages = {body["groupLabels"]["alertname"]: body["alerts"][0] for body in inbox.got("bea")}
         assert pages["MongoDBLagging"]["annotations"] == {
             "summary": "MongoDB on ops1 is 1m 35s behind the primary.",
-            "runbook_url": f"{RUNBOOKS}/MongoDBLagging.md",
+            "runbook_url": f"{RUNBOOKS}#mongodblagging",
         }
         assert pages["MemberDown"]["labels"]["tier"] == "redis"
         until(lambda: len(inbox.got("heartbeat")) > 1)
@@ -144,10 +144,10 @@ def test_each_channel_gets_its_severities_with_the_runbook(tmp_path, inbox):
             assert not any(secret in site.ask("ops1", 9093, "/api/v2/status") for secret in ("routing-key", "secret-chat"))
     (event,), (message,) = inbox.got("pagerduty"), Mail.received
     assert (event["routing_key"], event["payload"]["summary"], event["payload"]["severity"]) == ("routing-key", "[test] firing: BackupLate (redis)", "critical")
-    assert f"{RUNBOOKS}/BackupLate.md" in event["payload"]["custom_details"]["text"]
+    assert f"{RUNBOOKS}#backuplate" in event["payload"]["custom_details"]["text"]
     assert (message["to"], message["subject"]) == ("tickets@example.org", "[test] firing: DiskFull")
-    assert f"Runbook: {RUNBOOKS}/DiskFull.md" in message.get_body(("plain",)).get_content()
-    assert f"critical: R&amp;D &lt;!channel&gt;\nRunbook: {RUNBOOKS}/BackupLate.md\n" in [body["attachments"][0]["text"] for body in inbox.got("secret-chat")]
+    assert f"Runbook: {RUNBOOKS}#diskfull" in message.get_body(("plain",)).get_content()
+    assert f"critical: R&amp;D &lt;!channel&gt;\nRunbook: {RUNBOOKS}#backuplate\n" in [body["attachments"][0]["text"] for body in inbox.got("secret-chat")]
 
 
 @pytest.fixture
@@ -166,7 +166,7 @@ def ntfy(tmp_path):
 def test_ntfy_takes_many_long_alerts_and_tells_how_many_are_left_out(ntfy):
     site, messages = ntfy
     labels = {"alertname": "DiskFull", "severity": "critical", "platform": "test"}
-    annotations = {"summary": "満" * 400, "runbook_url": f"{RUNBOOKS}/DiskFull.md"}
+    annotations = {"summary": "満" * 400, "runbook_url": f"{RUNBOOKS}#diskfull"}
     alerts = [{"labels": {**labels, "member": f"app{number}"}, "annotations": annotations} for number in range(1, 10)]
     site.ask("ops1", 9093, "/api/v2/alerts", [{"labels": {**labels, "member": "app0"}}, *alerts])
     text = until(lambda: [each["message"] for each in messages() if "and 2 more" in each["message"]])[0]
@@ -179,7 +179,7 @@ def test_ntfy_shows_a_page_as_text(ntfy):
     fire(site, "TierDown", summary='Não "{{ 1 }}".', tier="redis")
     first, second = until(lambda: len(found := messages()) > 1 and found[:2])
     assert (first["title"], first["priority"], second["title"]) == ("[test] firing: TierDown (redis)", 5, "Not acknowledged: [test] firing: TierDown (redis)")
-    assert first["message"].strip() == f'critical: Não "{{{{ 1 }}}}".\nRunbook: {RUNBOOKS}/TierDown.md\nAcknowledge: {site.url("ops1", 9093)}/'
+    assert first["message"].strip() == f'critical: Não "{{{{ 1 }}}}".\nRunbook: {RUNBOOKS}#tierdown\nAcknowledge: {site.url("ops1", 9093)}/'
 
 
 def test_a_cause_inhibits_its_symptoms(tmp_path):
