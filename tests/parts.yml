@@ -62,7 +62,7 @@ off-site-backups:
   lane: one-host
   minutes: 7
   paths: [roles/backup, programs/backup, cli/corrente/commands/secrets.py, cli/corrente/commands/recover.py,
-          docs/guides/off-site-backups.md, docs/runbooks/site-lost.md]
+          docs/guides/off-site-backups.md, docs/runbooks/lost-hosts.md]
 six-stores:
   # The other lane has the addresses and ports of the first two workers.
   run: PYTEST_XDIST_WORKER=gw2 tools/check-servers tests/integration/roles/backup/test_stores_together.py

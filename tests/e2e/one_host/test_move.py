@@ -123,7 +123,7 @@ def test_the_bucket_recovers_every_write_of_both_servers(notes):
     lab_hosts.cut_power([FIRST, SECOND])
     new, heir = rent_server(notes, THIRD), notes.clone("Caio")
     heir.site.hosts, heir.site.address = [THIRD], new
-    heir.type(pages.command("docs/runbooks/site-lost.md", "recover admin@", address=new) + " --yes")
+    heir.type(pages.command("docs/runbooks/lost-hosts.md", "recover admin@", address=new) + " --yes")
     with orders.unnoticed(heir, "after the recovery"):
         assert servers_of_the_job(THIRD) == [THIRD]
     heir.corrente("status")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/guides/off-site-backups.md and docs/runbooks/site-lost.md as written, with SeaweedFS as the provider."""
+"""docs/guides/off-site-backups.md and docs/runbooks/lost-hosts.md as written, with SeaweedFS as the provider."""
 
 import json
 
@@ -56,7 +56,7 @@ def test_a_clone_the_password_and_the_bucket_recover_the_site(notes, provider, a
     bucket.trust(authority, second)
     heir = notes.clone("Bea")
     heir.site.hosts, heir.site.address = [second], new
-    recover = pages.command("docs/runbooks/site-lost.md", "recover", address=new) + " --yes"
+    recover = pages.command("docs/runbooks/lost-hosts.md", "recover", address=new) + " --yes"
     code, shown = heir.run(recover)
     assert code != 0 and "answers and has a platform" in shown, shown
     lab_hosts.cut_power([one_host.HOST])

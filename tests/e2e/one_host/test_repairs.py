@@ -19,7 +19,7 @@ def test_the_commands_that_only_read(notes):
         lines |= {line for line in runbook_text.commands(page.read_text()) if line.startswith(READS)}
     shown = [notes.type(runbook_text.filled(line, values)) for line in sorted(lines)]
     assert len(shown) > 10 and all(shown)
-    assert "postgres" in Runbook(notes, "alerts/PostgresqlConnectionsFull").follow("Action", "psql")
+    assert "postgres" in Runbook(notes, "alerts#PostgresqlConnectionsFull").follow("Action", "psql")
 
 
 def test_an_old_transaction_is_ended(notes):
@@ -27,7 +27,7 @@ def test_an_old_transaction_is_ended(notes):
     sleeping = f"{PSQL} -c \"SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'\""
     support.wait_for("the transaction", lambda: notes.type(sleeping).strip(), 30)
     pid = notes.type(sleeping).strip()
-    page = Runbook(notes, "alerts/PostgresqlWraparound", pid=pid, database="web", gid="none")
+    page = Runbook(notes, "alerts#PostgresqlWraparound", pid=pid, database="web", gid="none")
     assert pid in page.follow("Action", "xact_start")
     page.follow("Action", "pg_terminate_backend")
     assert notes.type(sleeping).strip() == ""
@@ -49,7 +49,7 @@ def test_a_damaged_pack_is_repaired(notes, backed_up):
     folder = "/srv/platform/backup/repositories/backup/volumes/data"
     pack = notes.site.on_host(f"ls -S {folder}/*/* | head -1").strip()
     notes.site.on_host(f"printf damage | dd of={pack} bs=1 seek=40 conv=notrunc")
-    page = Runbook(notes, "alerts/BackupDamaged", tier="volumes", packs=pack.rpartition("/")[2])
+    page = Runbook(notes, "alerts#BackupDamaged", tier="volumes", packs=pack.rpartition("/")[2])
     *opening, check, packs, index = page.commands("Action")[:6]
     assert notes.run("; ".join([*opening, check]))[0] != 0
     notes.type(" && ".join([*opening, packs, index]))
@@ -61,14 +61,14 @@ def test_a_damaged_pack_is_repaired(notes, backed_up):
 
 
 def test_the_registry_is_emptied(notes):
-    page = Runbook(notes, "alerts/DiskFull", target="/var/tmp", mountpoint="/")
+    page = Runbook(notes, "alerts#DiskFull", target="/var/tmp", mountpoint="/")
     page.follow("Action", "docker-registry")
     page.follow("Action", "deploy --full")
     assert notes.site.on_host("ls /var/lib/docker-registry/docker/registry/v2/repositories").split()
 
 
 def test_new_repositories_replace_those_whose_password_has_leaked(notes):
-    page = Runbook(notes, "backup-password-leaked")
+    page = Runbook(notes, "security#A backup password has leaked")
     stop, enter, move = page.commands("Action")[-3:]
     notes.run(f"{stop}; {enter} && {move}")
     vault = "inventories/prod/group_vars/all/vault.yml"

@@ -34,7 +34,7 @@ def prepare(notes):
 
 
 def test_interrupted_run(notes):
-    page = Runbook(notes, "interrupted-run")
+    page = Runbook(notes, "outages#A run was interrupted")
     notes.edit(lambda apps: apps["other"]["env"].update(RELEASE="bad"))
     notes.kill_at("canary", "deploy")
     assert json.loads(page.follow("Check", "lock.json"))["run"]
@@ -46,7 +46,7 @@ def test_interrupted_run(notes):
 
 
 def test_bad_release(notes):
-    page = Runbook(notes, "bad-release", tier="other")
+    page = Runbook(notes, "outages#A release is bad", tier="other")
     assert "current" in page.follow("Check")
     page.follow("Action", "corrente rollback")
     assert notes.site.run_in("other", "printenv", "RELEASE") == (1, "")
@@ -54,7 +54,7 @@ def test_bad_release(notes):
 
 
 def test_site_down(notes):
-    page = Runbook(notes, "site-down", tier="web")
+    page = Runbook(notes, "outages#The site is down", tier="web")
     notes.site.on_host("docker ps --quiet --filter label=novacorrente.tier=web | xargs docker stop --time 1")
     assert notes.read(0)[0] != 200
     assert "Not healthy: web" in page.diagnose()
@@ -64,7 +64,7 @@ def test_site_down(notes):
 
 
 def test_probes_missing(notes):
-    page, unit = Runbook(notes, "alerts/ProbesMissing"), "prometheus-blackbox-exporter"
+    page, unit = Runbook(notes, "alerts#ProbesMissing"), "prometheus-blackbox-exporter"
     notes.site.on_host(f"systemctl stop {unit}")
     assert "Active: " in page.diagnose()
     page.follow("Action", "playbook prometheus")
@@ -72,7 +72,7 @@ def test_probes_missing(notes):
 
 
 def test_job_failed(notes):
-    page, unit = Runbook(notes, "alerts/JobFailed"), "platform-job-report"
+    page, unit = Runbook(notes, "alerts#JobFailed"), "platform-job-report"
     notes.site.on_host(f"systemctl start --no-block {unit}")
     support.wait_for("the job is killed", lambda: notes.site.on_host("docker kill report-job-app"), 60)
     support.wait_for("its unit fails", lambda: state_of(notes, unit) == "failed", 120)
@@ -84,7 +84,7 @@ def test_job_failed(notes):
 
 def test_backup_late(notes, backed_up):
     """Without waiting for the alert's limit."""
-    page, timer = Runbook(notes, "alerts/BackupLate", tier="postgresql"), "platform-backup@postgresql.timer"
+    page, timer = Runbook(notes, "alerts#BackupLate", tier="postgresql"), "platform-backup@postgresql.timer"
     notes.site.on_host(f"systemctl stop {timer}")
     assert "any second from" in page.follow("Check")
     began = time.time()
@@ -94,7 +94,7 @@ def test_backup_late(notes, backed_up):
 
 
 def test_postgresql_failover_disabled(notes):
-    page = Runbook(notes, "alerts/PostgresqlFailoverDisabled")
+    page = Runbook(notes, "alerts#PostgresqlFailoverDisabled")
     notes.site.on_host(f"docker exec {SERVER} patronictl pause --wait")
     assert "PG_PAUSED" in page.diagnose()
     page.follow("Action")

@@ -11,7 +11,7 @@ from harness import pages, recipes
 
 pytestmark = pytest.mark.long
 
-GUIDE, RUNBOOK = "docs/guides/run-a-database.md", "docs/runbooks/recover-single-items.md"
+GUIDE, RUNBOOK = "docs/guides/run-a-database.md", "docs/runbooks/restore.md"
 PASSWORD, TOKEN = recipes.PASSWORD, "token-of-production-8"
 ORDERS = "CREATE TABLE orders (id int PRIMARY KEY, item text); INSERT INTO orders VALUES (7, 'pão 🍞'), (8, 'old');"
 MISTAKE = "DELETE FROM orders WHERE id = 7; UPDATE orders SET item = 'new';"
@@ -67,14 +67,14 @@ def test_single_rows_are_copied_back(notes):
     mariadb(notes, MISTAKE)
     notes.corrente("backups", "--now")
     assert "restore_beside" in notes.refused("db", "shell", "mariadb", "--restored")
-    listed = "".join(map(notes.type, pages.commands(pages.section(RUNBOOK, "Check"), tier="postgresql")))
+    listed = "".join(map(notes.type, pages.commands(pages.section(RUNBOOK, "Choose a time"), tier="postgresql")))
     assert any(first <= good <= last for first, last in re.findall(r"any second from (\S+) to (\S+)", listed))
 
     shown = notes.type(pages.command(RUNBOOK, "restore_tier", tier="postgresql,volumes", time=good))
     print(shown)
     assert "db shell mariadb --restored" in shown and "{" not in shown and PASSWORD not in shown
     assert "psql --host=" in shown
-    lines = pages.commands(pages.section(RUNBOOK, "Action"), "rows.", application="web")
+    lines = pages.commands(pages.section(RUNBOOK, "Copy single items"), "rows.", application="web")
     follow(notes, lines)
     assert mariadb(notes, "SELECT * FROM orders ORDER BY id") == "7\tpão 🍞\n8\tnew\n"
     assert notes.sql(b"COPY (SELECT * FROM orders ORDER BY id) TO STDOUT") == "7\tpão 🍞\n8\tnew\n"

@@ -80,7 +80,7 @@ def test_a_host_that_is_lost_during_the_runbook_s_restore_holds_nothing_after_it
     assert load.ask(token, "PUT", path, {"title": "kept"})[0] in (200, 201)
     moment = stores.back_up()
     assert load.ask(token, "DELETE", path)[0] == 204 and load.ask(token, "GET", path)[0] == 404
-    restore = pages.command("docs/runbooks/data-lost.md", "platform.outbox", time=moment) + " --yes"
+    restore = pages.command("docs/runbooks/restore.md", "platform.outbox", time=moment) + " --yes"
     with concurrent.futures.ThreadPoolExecutor(1) as pool, load.Load(token, pause=1):
         first = pool.submit(demo.typed, f"{restore} || true")
         support.wait_for("the hold", lambda: "held-api" in support.ssh(host, HOLDS), 300)
