@@ -1,0 +1,102 @@
+---
+release_summary: >-
+  Dangerous settings are refused, and a release is rolled back if its visitors get something worse. Read
+  ``docs/guides/upgrade.md`` before you upgrade.
+major_changes:
+  - >-
+    A release is rolled back for pages that turn to 4xx, dead redirects, and lost scripts or styles. Common pages are
+    requested before a visitor reaches it.
+minor_changes:
+  - >-
+    Files that an application writes outside its volumes are kept for 14 days, and move into a volume that you add.
+  - >-
+    An entry with ``extends`` takes the image, variables and data services of another. A job can have a ``time_zone``.
+  - >-
+    ``corrente env set`` and ``env unset`` edit variables, ``run JOB`` runs a job now, and ``import compose`` merges
+    several files.
+  - >-
+    Previews include an application's frontends.
+  - >-
+    Public certificates are renewed when their issuer advises it (ARI), or with a third of their lifetime left.
+  - >-
+    The controller can have Python 3.15, with ``ansible-core>=2.22,<2.23`` in the project's
+    ``tools/requirements.txt``.
+breaking_changes:
+  - >-
+    Settings that give a wrong result are errors instead of warnings. So are a public application's placeholder keys
+    and debuggers. Run ``corrente doctor``, which prints each fix. Rollbacks and restores are not refused.
+  - >-
+    Unrelated applications that use Redis or Neo4j must set ``channels`` or ``graph`` in ``uses``.
+  - >-
+    A release that removes a common page is rolled back. Add the ``changed_pages`` line that it prints. List paths
+    that a rollout must not request in ``test_release.exclude``.
+  - >-
+    A release stops if its recovery point cannot be made. Fix the backups, or give ``--skip-recovery-point``.
+  - >-
+    A store or volume with known data no longer starts empty. Run the printed recovery, or give ``--leave-data``.
+  - >-
+    Removing an application needs a confirmation, ``--remove NAME`` or ``remove_apps``.
+  - >-
+    Deleting the entry of a database or MinIO user removes that user. ``awx.yml`` deletes only the users of its own
+    inventory.
+  - >-
+    ``status`` and ``doctor`` fail for a failed or overdue backup, a failed drill, a certificate that cannot be
+    renewed, and a host that is off. Run the command that they print.
+  - >-
+    A drill fails if a web application fails on the restored data. Name what its copy needs in ``copies``.
+  - >-
+    CI jobs are refused if they lack a newer deployed commit, or deployed changes that were not committed. Push those
+    changes. The playbook ``certificates`` and AWX's ``update`` need an inventory that is deployed.
+  - >-
+    Builds leave out ``.env`` files, dumps and keys that Git ignores. Copy them by name if needed. A checkout without
+    its LFS files or submodules is refused.
+  - >-
+    Buckets that the inventory does not name are backed up and restored. To leave one out, list it in
+    ``minio_buckets`` and not in ``backup_buckets``.
+  - >-
+    PostgreSQL's backups fail while it has a custom tablespace, since they could not be restored. Move its contents to
+    ``pg_default``, and drop it.
+  - >-
+    ``db import`` stops the database's applications, shows the maintenance page, and starts them afterwards.
+  - >-
+    ``env import`` encrypts all values that are not plainly harmless, unless ``--plain`` names them. It expands
+    ``$NAME``, so put literal values into single quotes.
+  - >-
+    ``import compose`` builds no images, and keeps one container of a service unless it has visitors and no volume.
+  - >-
+    Each new project and environment gets its own vault password. To separate existing ones, run ``ansible-vault rekey
+    --new-vault-password-file``, and name that file in ``tools/vault-password``.
+  - >-
+    The runbooks have moved. The links in alerts work again after the next deployment.
+security_fixes:
+  - >-
+    Builds could put ignored ``.env`` files, dumps and keys into images. Run ``corrente deploy --rebuild``.
+  - >-
+    ``env import`` and ``import compose`` left some secrets as plain text, and kept placeholders and passwords from
+    Git. Check earlier imports, and change those secrets.
+  - >-
+    The edge hides ``metrics`` and ``hidden`` routes in all spellings, such as ``/METRICS`` and ``/metrics;a``.
+  - >-
+    Excluding the rule 949110 turned off all blocking by the Core Rule Set, and is refused. Exclude the rules that
+    ``corrente blocked`` names.
+  - >-
+    A hashed file of another release was sent to visitors whom the application refused.
+  - >-
+    With ansible-core 2.21, a failed rollout could show the output of a command with ``no_log``.
+bugfixes:
+  - >-
+    An empty Redis queue could start while the server with the data was stopped, and erase that data.
+  - >-
+    A clock that stayed ahead made pruning delete the older snapshots after two days.
+  - >-
+    A recovery point was reported as made although no repository had it.
+  - >-
+    Writes during ``db import`` were lost, also for its undo.
+  - >-
+    A restore of MongoDB to a time after a rename or ``$out`` lost indexes, or left empty collections. Existing
+    backups now restore correctly.
+  - >-
+    A restore of one database left TimescaleDB's hypertables unable to take rows. Changed tags of S3 objects were not
+    backed up.
+  - >-
+    ``remove --delete-data`` deleted your own files in ``/etc/platform-*`` and ``/usr/local``.
