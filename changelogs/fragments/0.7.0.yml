@@ -37,7 +37,8 @@ breaking_changes:
   - >-
     Removing an application needs a confirmation, ``--remove NAME`` or ``remove_apps``.
   - >-
-    Deleting the entry of a database or MinIO user removes that user. ``awx.yml`` deletes only the users of its own
+    Deleting the entry of a database or MinIO user removes that user, and keeps its data.
+    ``awx.yml`` deletes only the users of its own
     inventory.
   - >-
     ``status`` and ``doctor`` fail for a failed or overdue backup, a failed drill, a certificate that cannot be
@@ -76,6 +77,7 @@ security_fixes:
     Git. Check earlier imports, and change those secrets.
   - >-
     The edge hides ``metrics`` and ``hidden`` routes in all spellings, such as ``/METRICS`` and ``/metrics;a``.
+    For such an application, a path with the segment ``..`` gets 404.
   - >-
     Excluding the rule 949110 turned off all blocking by the Core Rule Set, and is refused. Exclude the rules that
     ``corrente blocked`` names.
