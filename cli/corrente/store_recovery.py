@@ -65,7 +65,10 @@ def with_member(children: Children, store: str, hosts: t.Iterable[str]) -> list[
 def check_lost(children: Children, store: str, host: str, present: t.Sequence[str]) -> None:
     """Raises Failure if the backups are off too, or if another checkout has recovered the store already."""
     if hosts_off.acting(children.inventory.groups["backup"]) == [host]:
-        raise Failure(f"{host} is the only backup host too.", "Start it, or replace it: docs/runbooks/lost-hosts.md#replace-a-host.")
+        raise Failure(
+            f"{host} is the only backup host too.",
+            "Start it, or replace it: docs/runbooks/lost-hosts.md#replace-a-host.",
+        )
     for other in with_member(children, store, present):
         if having(children, {other: f"docker ps --quiet --filter label=novacorrente.tier={store} | grep -q ."}):
             advice = f"Run `git pull`, or put {other} into the group {store} in place of {host}."

@@ -270,4 +270,6 @@ def skip_member(project: Project, member: str, host: str | None, yes: bool) -> N
     if not yes:
         confirm(f"{member} must never start again with its present disk.", member)
     number = remote.ask(RUN, "db_skip_member", member=member)["restore"]
-    click.echo(f"Restore {number} goes on without {member}. Replace that host: docs/runbooks/lost-hosts.md#replace-a-host")
+    click.echo(
+        f"Restore {number} goes on without {member}. Replace that host: docs/runbooks/lost-hosts.md#replace-a-host"
+    )
