@@ -46,24 +46,12 @@ nav:
       - guides/upgrade.md
   - Incidents:
       - runbooks.md
-      - runbooks/site-down.md
-      - runbooks/bad-release.md
-      - runbooks/rollout-failed.md
-      - runbooks/interrupted-run.md
-      - runbooks/data-lost.md
-      - runbooks/restore-failed.md
-      - runbooks/site-lost.md
-      - Other incidents:
-          - runbooks/recover-single-items.md
-          - runbooks/member-lost.md
-          - runbooks/quorum-lost.md
-          - runbooks/postgresql-recovery.md
-          - runbooks/postgresql-collation.md
-          - runbooks/certificates-expired.md
-          - runbooks/ransomware.md
-          - runbooks/backup-password-leaked.md
-          - runbooks/images-vulnerable.md
-      - Alerts: runbooks/alerts/*
+      - runbooks/outages.md
+      - runbooks/restore.md
+      - runbooks/lost-hosts.md
+      - runbooks/postgresql-recovery.md
+      - runbooks/security.md
+      - runbooks/alerts.md
   - Data:
       - guides/off-site-backups.md
       - guides/roll-back-with-data.md
