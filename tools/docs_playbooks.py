@@ -46,6 +46,11 @@ def escaped(text: str) -> str:
     return re.sub(r"`[^`]*`|<", lambda found: "&lt;" if found[0] == "<" else found[0], text)
 
 
+def linked(text: str) -> str:
+    """Turns each path of a page of the manual into a link."""
+    return re.sub(r"`?docs/([\w/-]+\.md)(#[\w-]+)?`?", r"[\1](../../\1\2)", text)
+
+
 def blocks(lines: t.Iterable[str]) -> t.Iterator[str]:
     for kind, group in itertools.groupby(classified(lines), key=lambda pair: pair[0]):
         text = "\n".join(line for _kind, line in group)
@@ -55,7 +60,7 @@ def blocks(lines: t.Iterable[str]) -> t.Iterator[str]:
             commands = re.sub(IN_A_PROJECT, r"corrente playbook \1", commands)
             yield f"```sh\n{commands}\n```"
         elif kind != "blank":
-            yield escaped(text)
+            yield linked(escaped(text))
 
 
 def page(playbooks: Path) -> str:

@@ -18,6 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier i
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 REPOSITORY_URL = "https://github.com/novacorrente/platform/blob/main/"
 ALERTS = "docs/runbooks/alerts.md"
+NAMED = re.compile(r"(?<![\w/.-])(docs/[\w/.-]+?\.md|(?:inventories|roles/\w+)/README\.md)(?:#([\w-]+))?")
 RULES = "etc/prometheus/platform/rules"
 
 
@@ -26,7 +27,7 @@ def files(*patterns: str) -> list[pathlib.Path]:
 
 
 PAGES = files("README*.md", "CONTRIBUTING.md", "docs/**/*.md", "roles/*/README.md", "inventories/README.md", "images/README.md")
-PAGES += files("tests/images/README.md")
+PAGES += files("SECURITY.md", "examples/**/*.md", "tests/images/README.md")
 
 
 def load(text: str) -> t.Any:
@@ -64,13 +65,14 @@ def test_a_missing_file_or_heading_is_a_broken_link(tmp_path: pathlib.Path) -> N
     assert list(broken_links(tmp_path / "page.md")) == ["page.md#other", "gone.md"]
 
 
-def test_the_pages_that_the_code_names_exist() -> None:
-    named = set()
-    for path in files(*(f"{folder}/**/*" for folder in ("cli", "playbooks", "plugins", "programs", "roles"))):
-        if path.suffix in (".py", ".yml", ".j2"):
-            pattern = r"(docs/(?:design|guides|reference|runbooks)/[\w/-]+\.md)(?:#([\w-]+))?"
-            named.update(re.findall(pattern, path.read_text("utf-8")))
-    assert named and [name for name, _anchor in named if not (ROOT / name).exists()] == []
+def test_the_pages_and_headings_that_are_named_exist() -> None:
+    """In messages, comments, alerts, project files and pages. A path within another project's URL is not ours."""
+    folders = ".github changelogs cli docs examples images inventories meta playbooks plugins programs roles tools"
+    paths = files("*.*", "Makefile", *(f"{folder}/**/*" for folder in folders.split()))
+    text = "\n".join(path.read_text("utf-8", "ignore") for path in paths if path.is_file() and path.suffix != ".pyc")
+    named = set(NAMED.findall(text.replace(REPOSITORY_URL, " "))) - {("docs/offline-mode.md", "")}  # OSV-Scanner's
+    assert {("docs/validation.md", ""), ("docs/guides/domains.md", "a-load-balancer")} <= named
+    assert [name for name, _anchor in named if not (ROOT / name).exists()] == []
     assert [(name, anchor) for name, anchor in named if anchor and anchor not in anchors(ROOT / name)] == []
 
 
@@ -109,10 +111,10 @@ def test_every_playbook_has_a_section_in_the_reference() -> None:
 
 def test_a_header_becomes_a_section(tmp_path: pathlib.Path) -> None:
     page = runpy.run_path(str(ROOT / "tools/docs_playbooks.py"))["page"]
-    header = ["Does <it>. Safely.", "  run <it>      at once", "Options:", "- `a=<b>`: one", "  more"]
+    header = ["Does <it>. See docs/a.md#b.", "  run <it>      at once", "Options:", "- `a=<b>`: one", "  more"]
     (tmp_path / "one.yml").write_text("---\n" + "".join(f"# {line}\n" for line in header) + "\n# About the play.\n- hosts: all\n")
     written = page(tmp_path)
-    assert "## one\n\nDoes &lt;it>. Safely.\n\n```sh\nrun <it>  # at once\n```\n\n- `a=<b>`: one\n  more\n" in written
+    assert "## one\n\nDoes &lt;it>. See [a.md](../../a.md#b).\n\n```sh\nrun <it>  # at once\n```\n\n- `a=<b>`: one\n  more\n" in written
     (tmp_path / "two.yml").write_text("---\n- hosts: all\n")
     with pytest.raises(SystemExit, match="two.yml has no header"):
         page(tmp_path)
