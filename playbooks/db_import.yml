@@ -2,9 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Replaces an application's database in PostgreSQL, MongoDB or Neo4j with a dump that is on one of the database's hosts.
 #   ansible-playbook playbooks/db_import.yml -i inventories/prod -e db_import_app=shop -e db_import_file=/var/tmp/shop.dump -e db_import_confirm=<platform_name>
-# The dump is first loaded beside the live data. If that fails, nothing is stopped or changed.
-# Then the applications that use the database are stopped, their visitors get the maintenance page, the data to be replaced
-# is saved on the host, and the two are exchanged. The run prints the command that undoes the import.
+# The steps are in docs/guides/dump-and-import.md#import.
 # `corrente db import` also sends the dump from your machine.
 #
 # Options:

@@ -17,7 +17,7 @@
 # - `restore_confirm` (required): the value of `platform_name`.
 # - `restore_tier`: the tiers to restore, separated by commas. `volumes` is one of them. Default: all, including those that still serve.
 # - `restore_to`: a time in UTC, such as `2026-12-17T14:30:00Z`. Default: `newest`.
-# - `restore_together`: `true` returns all stores to the last moment that they share, up to `restore_to`. By default each
+# - `restore_together`: `true` returns all stores to their last common backup, up to `restore_to`. By default each
 #   has its own newest backup, which loses less, but lets the stores of an application disagree.
 # - `restore_check`: `false` skips the check of the backups. Use it if the backup host cannot restore until this run has set it up.
 - name: Find out whether a host is off

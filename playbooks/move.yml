@@ -8,7 +8,7 @@
 # Options:
 # - `move_from` (required): the old server for SSH, as `host` or `host:port`.
 # - `move_via`: where the old server reaches the new one by SSH. Default: its `ansible_host`, or else its own address.
-# - `move_timeout`: seconds for which requests may be held, before the old server starts again. Default: 90.
+# - `move_timeout`: seconds for which requests may wait, before the old server starts again. Default: 90.
 - name: Connect the two servers
   hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
   gather_facts: false

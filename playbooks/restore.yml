@@ -3,16 +3,11 @@
 # Replaces live data with the data of a backup.
 #   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_tier=mongodb -e restore_to=2026-12-17T14:30:00Z -e restore_confirm=<platform_name>
 #   ansible-playbook playbooks/restore.yml -i inventories/prod -e restore_app=shop -e restore_to=newest -e restore_confirm=<platform_name>
-# While the applications serve, the backup is restored into temporary servers, checked, and put beside the live data.
-# If that fails, nothing is stopped or changed.
-# Then the applications that use the data are stopped, their visitors get the maintenance page, the data to be replaced
-# is backed up, and the stores are exchanged. A backup of the restored data follows once the site is open.
-# A collection is replaced at once; keys and objects are replaced one at a time. Neo4j is unavailable while its graph is replaced.
-# PostgreSQL restarts once if all of it is restored. Containers that mount a restored volume are stopped for the exchange.
+# The applications that use the data show the maintenance page meanwhile. docs/reference/restores.md has the steps.
 # If you repeat an interrupted restore within a day, it uses the same backup. To copy single items by hand, use `restore_beside.yml`.
 #
 # Options:
-# - `restore_app`: an application, all of whose stores return to one moment. Those that share its data go with it.
+# - `restore_app`: an application, all of whose stores return to the same time. Those that share its data go with it.
 # - `restore_tier`, in place of that: one or more of `mongodb`, `minio`, `postgresql`, `redis` and `volumes`,
 #   separated by commas. Also `neo4j`, if applications write to it.
 # - `restore_to`: a time in UTC; writes before that second are restored. `newest` takes the latest backup, which may already contain the damage.

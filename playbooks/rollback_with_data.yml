@@ -2,9 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Returns an application to the release and the data that it had before its last migration.
 #   ansible-playbook playbooks/rollback_with_data.yml -i inventories/prod -e rollback_app=shop -e restore_confirm=<platform_name>
-# Applications that share the data go with it. They are stopped meanwhile, and their visitors get the maintenance page.
-# Before that, the point is checked and put beside the live data, and the hosts pull the old images.
-# Later writes are set aside, and the run says how to get them back. If it is interrupted, run it again.
+# Later writes are set aside: see docs/guides/roll-back-with-data.md.
 # The inventory still describes the newer release. Change it before the next `site.yml`.
 #
 # Options:

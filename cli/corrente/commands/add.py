@@ -108,7 +108,10 @@ def add_command(project: Project, what: str, app: str | None, hosts: str | None,
         add_files(project, what, collection_source(source))
     elif service not in layout.SERVICES:
         accepted = f"Accepted is one of {', '.join([*layout.SERVICES, *extras.EXTRAS])}."
-        raise Failure(f"WHAT is {what!r}.", f"{accepted} For other servers, see docs/guides/deploy-an-application.md#stateful-images.")
+        raise Failure(
+            f"WHAT is {what!r}.",
+            f"{accepted} For other servers, see docs/guides/deploy-an-application.md#stateful-images.",
+        )
     elif any(value is not None for value in source.values()):
         raise Failure(f"The --collection options are for workflows and awx, and WHAT is {what}.", "Leave them out.")
     elif hosts is not None and not typed.words(hosts):

@@ -51,7 +51,8 @@ def hosts_of(inventory: Inventory, page: str) -> list[str]:
         return list(inventory.catalog[tier]["hosts"][: 1 if page == "traces" else None])
     if page == "traces" and inventory.value("platform_traces_endpoint", host=hosts[0]):
         raise Failure("Traces go to your own system.", "Open the one that platform_traces_endpoint names.")
-    advice = f"It needs {switch}: true and the images that docs/guides/monitoring.md#central-logs-and-traces names. Then run {deploy}."
+    guide = "docs/guides/monitoring.md#central-logs-and-traces"
+    advice = f"It needs {switch}: true and the images that {guide} names. Then run {deploy}."
     raise Failure(f"This platform has no page for {page}.", advice)
 
 

@@ -61,7 +61,7 @@ argument_specs:
         default: 2
         description:
           - Most seconds for which a backup or a recovery point may pause the applications that write to several stores,
-            so that it has one moment of them all. Their requests wait meanwhile. Above 4, health checks may fail.
+            so that the stores agree. Their requests wait meanwhile. Above 4, health checks may fail.
           - With 0, or if the stores need longer, the backups are made all the same, and are marked as not exact.
       backup_neo4j_max_pause:
         type: float
@@ -74,7 +74,7 @@ argument_specs:
         default: {}
         description:
           - How often each system is backed up, in systemd's words (C(man 7 systemd.time), calendar events).
-          - Those that you do not name are also backed up at one moment with each other, every 15 minutes.
+          - Those that you do not name are also backed up together, every 15 minutes.
         options:
           mongodb:
             type: str

@@ -21,6 +21,6 @@ argument_specs:
         default: ""
         version_added: 0.5.0
       move_timeout:
-        description: Seconds for which requests may be held. After that the old server starts again.
+        description: Seconds for which requests may wait. After that the old server starts again.
         type: int
         default: 90
