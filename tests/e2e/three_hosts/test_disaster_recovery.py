@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""All three hosts are lost, and the platform comes back from a saved repository, as site-lost.md says."""
+"""All three hosts are lost, and the platform comes back from a saved repository, as lost-hosts.md says."""
 
 import subprocess
 import time
