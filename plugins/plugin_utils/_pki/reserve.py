@@ -26,11 +26,15 @@ MOST = 200
 
 @dataclasses.dataclass(frozen=True)
 class Terms:
-    """In days: how long a leaf lives, how much of that is left when it is replaced, and how far the reserve must reach."""
+    """In days: how long a leaf lives, how much of that is left when it is replaced, and how far the reserve must reach.
+
+    ``restarts`` says that its server has to restart for a new one.
+    """
 
     days: float
     renew_days: float
     reserve_days: float
+    restarts: bool = False
 
     def __str__(self) -> str:
         return f"{self.days:g} {self.renew_days:g} {self.reserve_days:g}"
@@ -43,8 +47,8 @@ class Terms:
         """When each successor of a leaf is due, and when it expires. They reach half as far again as they must, so that most runs add none."""
         goal = min(now + 1.5 * (self.until(now, ca_expires) - now), ca_expires)
         found: list[tuple[float, float]] = []
-        if expires > now + 1.1 * self.days * DAY:
-            # The lifetime was shortened, which takes effect at once.
+        if expires > now + 1.1 * self.days * DAY and not self.restarts:
+            # The lifetime was shortened, which takes effect at once. That would restart all such servers together.
             expires = now
         while expires < goal or (not found and expires < ca_expires):
             due = max(expires - self.renew_days * DAY, now)

@@ -160,6 +160,10 @@ def test_the_schedule(expires, ca_expires, first_due, end):
     assert schedule[-1][1] >= TERMS.until(0, ca_expires * DAY)
 
 
+def test_a_shorter_lifetime_restarts_no_server_before_its_certificate_ends():
+    assert Terms(90, 7, 365, restarts=True).schedule(900 * DAY, 0, 3650 * DAY) == [(893 * DAY, 983 * DAY)]
+
+
 def test_short_lifetimes_give_a_bounded_reserve():
     assert len(Terms(0.004, 0.003, 730).schedule(0, 0, 3650 * DAY)) <= MOST
 
