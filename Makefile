@@ -23,12 +23,12 @@ ifneq ($(filter-out 3 9,$(HOSTS)),)
 $(error HOSTS is '$(HOSTS)'. Accepted is 3 or 9)
 endif
 unit_tests = pytest -q -o faulthandler_timeout=300 -o faulthandler_exit_on_timeout=true
-areas = $(filter-out vm,$(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py)))))
+areas = $(sort $(patsubst tests/e2e/%/,%,$(dir $(wildcard tests/e2e/*/test_*.py))))
 parts = $(env); PYTEST_ADDOPTS=--durations=12 tools/test_all.py
 
 .PHONY: help setup setup-test programs lab images converge pipeline show push demo demo-three demo-kubernetes
 .PHONY: lint unit integration apps servers molecule molecule-quick e2e
-.PHONY: test beside-journey prod-offline stand-ins test-vm test-all test-rare test-changed
+.PHONY: test beside-journey prod-offline stand-ins test-all test-rare test-changed
 .PHONY: bench bench-idle bench-kubernetes bench-monitoring clean lock $(areas:%=test-%)
 
 help: ## List the targets
@@ -120,17 +120,12 @@ molecule-quick: setup ## Run the Molecule scenario of a MongoDB replica set on t
 
 e2e: setup-test ## Check the demo with the end-to-end tests that leave it as it is
 	@$(call heading,End to end)
-	@$(env); E2E_KEEP=1 pytest -v -rP --durations=12 -m "not long and not rare" tests/e2e/three_hosts
+	@$(env); E2E_KEEP=1 pytest -v -rP --durations=12 -m "not long" tests/e2e/three_hosts
 
 $(filter-out test-journey,$(areas:%=test-%)): programs
 $(areas:%=test-%): test-%: setup-test
 	@$(call heading,End to end: $*)
 	@$(env); pytest -v -raP --durations=12 $(if $(K),-k '$(K)') tests/e2e/$*
-
-test-vm: setup-test ## Run a platform on a virtual machine with 1 processor and 2 GiB (as root; an hour without KVM)
-	@$(call heading,End to end: a virtual machine)
-	@tools/setup.sh vm
-	@$(env); pytest -v -x -rP --durations=12 tests/e2e/vm
 
 # The journey waits for gates and canaries much of its time, so the rest runs beside it.
 test: setup-test ## What CI runs: the journey, lint, the unit tests, the validation of inventories/prod, the stand-ins, and Molecule
@@ -154,7 +149,7 @@ stand-ins: setup-test
 test-all: programs ## The parts of tests/parts.yml but the rare ones; it goes on where it was interrupted; PARTS=NAME for some
 	@$(parts) $(PARTS)
 
-test-rare: programs ## The rare parts: zones, Kubernetes, the virtual machine, the oldest upgrades, large data
+test-rare: programs ## The rare parts: what is shipped, the newest Ansible, growth, the move, upgrades, and more of Kubernetes
 	@$(parts) --rare $(PARTS)
 
 test-changed: programs ## The parts that your changes touch; SINCE=COMMIT for another base than main

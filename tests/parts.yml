@@ -14,62 +14,36 @@ journey:
   minutes: 11
   paths: [cli, playbooks, plugins, programs, roles, images, tests/images, tests/e2e/harness]
 commands:
-  run: pytest tests/e2e/one_host/test_commands.py tests/e2e/one_host/test_removal.py
-  lane: one-host
-  minutes: 10
-  paths: [cli, programs/ops, programs/ops_base, docs/guides/dump-and-import.md, "plugins/*/_host",
-          playbooks/remove.yml, playbooks/db_import.yml, "plugins/*/_rollout/sequences/data_import.py"]
-data:
-  run: pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_data.py
-  lane: one-host
-  minutes: 13
-  paths: ["plugins/*/_rollout", "plugins/*/_backup", playbooks, roles/rollout, roles/backup, programs/backup,
-          programs/volumes, cli/corrente/commands/recover.py, docs/guides/roll-back-with-data.md]
-applications:
-  run: >-
-    pytest tests/e2e/one_host/test_people.py tests/e2e/one_host/test_updates.py tests/e2e/one_host/test_copies.py
-    tests/e2e/one_host/test_jobs.py tests/e2e/one_host/test_applications.py tests/e2e/one_host/test_kept_files.py
+  run: pytest tests/e2e/one_host/test_commands.py tests/e2e/one_host/test_team.py tests/e2e/one_host/test_removal.py
   lane: one-host
   minutes: 11
-  paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
-          "plugins/*/_edge", "plugins/*/_host", "plugins/*/_updates", programs/copies, cli/corrente/compose,
-          "plugins/*/_release", cli/corrente/commands/update.py, docs/guides/previews.md, docs/guides/update-images.md]
-imported:
-  run: pytest -m "not rare" tests/e2e/one_host/test_imported_projects.py
+  paths: [cli, programs/ops, programs/ops_base, docs/guides/dump-and-import.md, "plugins/*/_host", playbooks/remove.yml,
+          playbooks/db_import.yml, "plugins/*/_rollout/sequences/data_import.py", "plugins/*/_state", roles/init]
+data:
+  run: >-
+    pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_kept_files.py tests/e2e/one_host/test_data.py
   lane: one-host
-  minutes: 5
-  paths: [cli/corrente/compose, "plugins/*/_project", tests/e2e/apps/compose]
+  minutes: 12
+  paths: ["plugins/*/_rollout", "plugins/*/_backup", playbooks, roles/rollout, roles/backup, programs/backup,
+          programs/volumes, cli/corrente/commands/recover.py, docs/guides/roll-back-with-data.md, "plugins/*/_release"]
+applications:
+  run: >-
+    pytest tests/e2e/one_host/test_people.py tests/e2e/one_host/test_added_service.py tests/e2e/one_host/test_copies.py
+    tests/e2e/one_host/test_jobs.py tests/e2e/one_host/test_applications.py
+  lane: one-host
+  minutes: 10
+  paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
+          "plugins/*/_edge", "plugins/*/_host", programs/copies, cli/corrente/compose, "plugins/*/_release",
+          docs/guides/previews.md, "plugins/*/_project"]
 incidents:
   run: >-
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
-    tests/e2e/one_host/test_boot.py
+    tests/e2e/one_host/test_healing.py tests/e2e/one_host/test_boot.py tests/e2e/one_host/test_off_site_backups.py
   lane: one-host
-  minutes: 9
+  minutes: 14
   paths: [docs/runbooks, docs/guides/run-a-database.md, playbooks, roles/app, roles/backup, programs/copies,
-          programs/ops, "plugins/*/_copies", examples/mariadb]
-team:
-  run: pytest tests/e2e/one_host/test_team.py
-  lane: one-host
-  minutes: 4
-  paths: [roles/awx, "plugins/*/_awx", "plugins/*/_state", roles/init, docs/awx.md]
-unattended:
-  run: pytest -m "not rare" tests/e2e/one_host/test_unattended.py
-  lane: one-host
-  minutes: 5
-  paths: [roles/tls, roles/healing, roles/prometheus, "plugins/*/_pki", "plugins/*/_host", programs/watch]
-off-site-backups:
-  run: pytest tests/e2e/one_host/test_off_site_backups.py
-  lane: one-host
-  minutes: 7
-  paths: [roles/backup, programs/backup, cli/corrente/commands/secrets.py, cli/corrente/commands/recover.py,
-          docs/guides/off-site-backups.md, docs/runbooks/site-lost.md]
-six-stores:
-  # The other lane has the addresses and ports of the first two workers.
-  run: PYTEST_XDIST_WORKER=gw2 tools/check-servers tests/integration/roles/backup/test_stores_together.py
-  lane: one-host
-  minutes: 9
-  paths: [programs/backup, programs/backup_base, programs/minio, programs/mongodb, programs/neo4j, programs/postgresql,
-          programs/redis, programs/volumes]
+          programs/ops, "plugins/*/_copies", examples/mariadb, programs/backup, cli/corrente/commands/secrets.py,
+          cli/corrente/commands/recover.py, docs/guides/off-site-backups.md, roles/healing, programs/watch]
 
 lint:
   run: make lint
@@ -145,11 +119,12 @@ tutorial:
   minutes: 6
   paths: [docs/tutorial.md, examples/tutorial, cli, roles/init, roles/host, roles/docker, "plugins/*/_project",
           programs/builds]
-upgrade:
-  run: pytest tests/e2e/upgrade/test_last_release.py
+six-stores:
+  run: tools/check-servers tests/integration/roles/backup/test_stores_together.py
   lane: beside
-  minutes: 12
-  paths: ["roles/*/templates", programs/backup_base, "plugins/*/_release", "plugins/*/_state"]
+  minutes: 9
+  paths: [programs/backup, programs/backup_base, programs/minio, programs/mongodb, programs/neo4j, programs/postgresql,
+          programs/redis, programs/volumes]
 
 browser:
   # Chromium aborts its requests whenever a container's network interface appears, so nothing runs beside it.
@@ -159,32 +134,62 @@ browser:
   lane: alone
   minutes: 2
   paths: ["roles/prometheus*", "roles/log*", roles/tracestore, programs/watch, tests/standins]
-growth:
-  run: pytest tests/e2e/one_host/test_growth.py -m "not rare"
-  lane: alone
-  minutes: 14
-  paths: [roles/postgresql, roles/redis, "plugins/*/_postgresql", "plugins/*/_redis",
-          docs/guides/add-or-remove-a-host.md]
 owner:
   run: >-
-    pytest -m "not rare" tests/e2e/three_hosts/test_first_deployment.py tests/e2e/three_hosts/test_losses.py
-    tests/e2e/three_hosts/test_histories.py tests/e2e/three_hosts/test_changes.py
-    tests/e2e/three_hosts/test_awx_jobs.py
+    pytest tests/e2e/three_hosts/test_first_deployment.py tests/e2e/three_hosts/test_changes.py
+    tests/e2e/three_hosts/test_renewal.py tests/e2e/three_hosts/test_databases.py
+    tests/e2e/three_hosts/test_histories.py tests/e2e/three_hosts/test_awx_jobs.py
   lane: alone
-  minutes: 50
-  paths: [execution-environment.yml, meta, roles/awx, "plugins/*/_awx", inventories/prod,
-          inventories/README.md, examples/pipeline, roles/api, roles/frontend, roles/worker,
-          roles/scheduler, roles/applier, roles/minio, roles/mongodb, roles/neo4j, roles/rollout,
-          "plugins/*/_minio", "plugins/*/_neo4j", molecule]
+  minutes: 45
+  paths: [execution-environment.yml, meta, roles/awx, "plugins/*/_awx", inventories/prod, inventories/README.md,
+          examples/pipeline, roles/api, roles/frontend, roles/worker, roles/scheduler, roles/applier, roles/minio,
+          roles/mongodb, roles/neo4j, roles/rollout, "plugins/*/_minio", "plugins/*/_neo4j", molecule, roles/tls,
+          "plugins/*/_pki"]
+kubernetes:
+  # It starts from the snapshot that `owner` has saved after the first deployment.
+  run: pytest tests/e2e/three_hosts/test_kubernetes.py
+  lane: alone
+  minutes: 15
+  paths: [inventories/kubernetes.yml, roles/api, roles/worker, roles/app_kubernetes, "plugins/*/_kubernetes"]
 
-# The rare parts. Their minutes are estimates.
+# The rare parts.
 
-vm:
-  run: make test-vm
-  lane: beside
-  minutes: 55
+move:
+  run: pytest tests/e2e/one_host/test_move.py
+  lane: one-host
+  minutes: 16
   rare: true
-  paths: [tests/e2e/vm]
+  paths: [roles/move, programs/move, cli/corrente/commands/move.py, cli/corrente/new_servers.py,
+          docs/guides/move-to-another-server.md]
+upkeep:
+  run: >-
+    pytest tests/e2e/one_host/test_health.py tests/e2e/one_host/test_repairs.py tests/e2e/one_host/test_security.py
+    tests/e2e/one_host/test_disk.py tests/e2e/one_host/test_unattended.py
+  lane: one-host
+  minutes: 17
+  rare: true
+  paths: [docs/runbooks, "programs/copies/drill*", roles/tls, "plugins/*/_pki", "plugins/*/_secrets"]
+recipes:
+  run: >-
+    pytest tests/e2e/one_host/test_recipes.py tests/e2e/one_host/test_updates.py
+    tests/e2e/one_host/test_imported_projects.py tests/e2e/one_host/test_postgresql_upgrade.py
+  lane: one-host
+  minutes: 16
+  rare: true
+  paths: [examples, cli/corrente/compose, tests/e2e/apps/compose, "plugins/*/_updates", docs/guides/update-images.md]
+
+upgrade:
+  run: pytest tests/e2e/upgrade/test_last_release.py
+  lane: beside
+  minutes: 10
+  rare: true
+  paths: ["roles/*/templates", programs/backup_base, "plugins/*/_release", "plugins/*/_state"]
+killed:
+  run: pytest tests/e2e/manual/test_killed_first_deployment.py
+  lane: beside
+  minutes: 6
+  rare: true
+  paths: ["plugins/*/_host/packages.py", playbooks/internal/tasks/packages.yml]
 sanity:
   run: tools/check-sanity
   lane: beside
@@ -202,162 +207,42 @@ integration-rare:
   minutes: 10
   rare: true
 servers-rare:
-  run: tools/check-servers -n 2 -m "rare and servers" --ignore-glob='*/test_stores_together.py' tests/integration
-  lane: one-host
+  run: tools/check-servers -n 2 -m "rare and servers" tests/integration
+  lane: beside
   minutes: 22
   disk_gib: 40
   rare: true
-six-stores-rare:
-  run: tools/check-servers -m rare tests/integration/roles/backup/test_stores_together.py
-  lane: alone
-  minutes: 130
-  rare: true
-scenarios:
-  run: make molecule S="default host docker tls minio neo4j backup frontend api"
+scenario:
+  run: tools/check-molecule --rotating
   lane: beside
-  minutes: 22
+  minutes: 3
   rare: true
   paths: [molecule]
-killed:
-  run: pytest tests/e2e/manual/test_killed_first_deployment.py
-  lane: beside
-  minutes: 6
-  rare: true
-  paths: ["plugins/*/_host/packages.py", playbooks/internal/tasks/packages.yml]
-disk:
-  run: pytest tests/e2e/one_host/test_disk.py
-  lane: one-host
-  minutes: 7
-  rare: true
-repairs:
-  run: pytest tests/e2e/one_host/test_stopped_releases.py tests/e2e/one_host/test_repairs.py
-  lane: one-host
-  minutes: 10
-  rare: true
-  paths: [docs/runbooks, "programs/backup/point*", "plugins/*/_rollout/steps", cli/corrente/changes.py]
-singleton:
-  run: pytest tests/e2e/one_host/test_singleton.py
-  lane: one-host
-  minutes: 6
-  rare: true
-  paths: ["plugins/*/*/singleton*.py"]
-watched-release:
-  run: pytest -m rare tests/e2e/one_host/test_unattended.py
-  lane: one-host
-  minutes: 6
-  rare: true
-  paths: ["plugins/*/_host/release_watch.py", programs/watch/new_releases.py]
-reinstalled:
-  run: pytest tests/e2e/one_host/test_reinstalled.py
-  lane: one-host
-  minutes: 18
-  rare: true
-  paths: ["plugins/*/_rollout/sequences/empty_stores.py", playbooks/internal/tasks/read_backups.yml]
-health:
-  run: pytest tests/e2e/one_host/test_health.py
-  lane: one-host
-  minutes: 6
-  rare: true
-  paths: ["plugins/*/_health", "plugins/*/_host/backup_health.py", "programs/copies/drill*", cli/corrente/health.py]
-verdict:
-  run: pytest tests/e2e/one_host/test_verdict.py
-  lane: one-host
-  minutes: 6
-  rare: true
-  paths: ["plugins/*/_pages", plugins/modules/_app_pages.py]
-security:
-  run: pytest tests/e2e/one_host/test_security.py
-  lane: one-host
-  minutes: 12
-  rare: true
-recipes:
-  run: pytest tests/e2e/one_host/test_recipes.py
-  lane: one-host
-  minutes: 8
-  rare: true
-  paths: [examples]
-postgresql-upgrade:
-  run: pytest tests/e2e/one_host/test_postgresql_upgrade.py
-  lane: one-host
-  minutes: 8
-  rare: true
-move:
-  run: pytest tests/e2e/one_host/test_move.py
-  lane: one-host
-  minutes: 26
-  rare: true
-  paths: [roles/move, programs/move, cli/corrente/commands/move.py, cli/corrente/new_servers.py,
-          docs/guides/move-to-another-server.md]
-upgrade-projects:
-  run: pytest tests/e2e/upgrade/test_released_project.py tests/e2e/upgrade/test_release_0_4.py
-  lane: one-host
-  minutes: 25
-  rare: true
-imported-rare:
-  run: pytest -m rare tests/e2e/one_host/test_imported_projects.py
-  lane: one-host
-  minutes: 10
-  rare: true
-growth-rare:
-  run: pytest tests/e2e/one_host/test_growth.py tests/e2e/one_host/test_growth_with_an_address.py
-  lane: alone
-  minutes: 32
-  rare: true
-owner-rare:
-  run: >-
-    LAB_STORES=yes pytest -m rare tests/e2e/three_hosts/test_logs_and_traces.py
-    tests/e2e/three_hosts/test_training.py tests/e2e/three_hosts/test_losses.py
-    tests/e2e/three_hosts/test_changes.py tests/e2e/three_hosts/test_bad_releases.py
-    tests/e2e/three_hosts/test_disaster_recovery.py
-  lane: alone
-  minutes: 47
-  rare: true
-own-application:
-  run: pytest tests/e2e/three_hosts/test_own_tracker.py tests/e2e/three_hosts/test_own_forecast.py
-  lane: alone
-  minutes: 35
-  rare: true
-  paths: [docs/guides/replace-the-example.md, tests/e2e/apps/images/own]
+
 shipped:
   run: pytest tests/e2e/shipped
   lane: alone
   minutes: 18
   rare: true
   paths: [inventories/prod, inventories/README.md, tools/install.sh, images, "examples/pipeline/source/*/Dockerfile"]
-upgrade-prod:
-  run: pytest tests/e2e/upgrade/test_last_prod.py
+growth:
+  run: pytest tests/e2e/one_host/test_growth.py
   lane: alone
-  minutes: 18
+  minutes: 14
   rare: true
-upgrade-owner:
-  run: pytest tests/e2e/upgrade/test_owners_system.py
+  paths: [roles/postgresql, roles/redis, "plugins/*/_postgresql", "plugins/*/_redis",
+          docs/guides/add-or-remove-a-host.md]
+own-application:
+  run: >-
+    pytest tests/e2e/three_hosts/test_upgrade.py tests/e2e/three_hosts/test_extra_tier.py
+    tests/e2e/three_hosts/test_own_tracker.py
   lane: alone
-  minutes: 28
+  minutes: 26
   rare: true
-upgrade-b96ef1f:
-  run: pytest tests/e2e/upgrade/test_upgrade.py
+  paths: [docs/guides/replace-the-example.md, tests/e2e/apps/images/own]
+cluster:
+  run: pytest tests/e2e/kubernetes
   lane: alone
   minutes: 22
   rare: true
-zones:
-  run: pytest tests/e2e/nine_hosts
-  lane: alone
-  minutes: 25
-  rare: true
-kubernetes:
-  run: pytest tests/e2e/kubernetes
-  lane: alone
-  minutes: 70
-  rare: true
   paths: [roles/app_kubernetes, "plugins/*/_kubernetes"]
-autoscaling:
-  run: pytest tests/e2e/autoscaling/test_example.py
-  lane: alone
-  minutes: 18
-  rare: true
-  paths: [inventories/kubernetes.yml, roles/api, roles/worker, roles/app_kubernetes, "plugins/*/_kubernetes"]
-pods:
-  run: pytest tests/e2e/autoscaling/test_pods.py
-  lane: alone
-  minutes: 13
-  rare: true

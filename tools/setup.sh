@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Makes a fresh Debian or Ubuntu machine ready: OS packages, a virtual environment from requirements.txt, a Docker engine.
 #
-#   tools/setup.sh [test|servers|vm]
+#   tools/setup.sh [test|servers]
 #
 # Can be repeated and interrupted; says nothing and takes a second where there is nothing to do.
-# `test` adds what only tests need, `servers` rsyslog and strace, and `vm` QEMU.
+# `test` adds what only tests need, and `servers` rsyslog and strace.
 # An engine that answers on DOCKER_HOST or the machine's socket is used as it is, otherwise (or with LAB_ENGINE=own) one is
 # started for the lab alone. An ordinary user needs sudo, and is told what changes on the machine.
 # What other tools need to know is written to .cache/env.
@@ -71,7 +71,6 @@ packages() {
     command -v java >/dev/null || want+=(default-jre-headless)
   fi
   [ "$purpose" != servers ] || want+=(rsyslog rsyslog-relp strace)
-  [ "$purpose" != vm ] || want+=(qemu-system-x86 e2fsprogs)
   for name in "${want[@]}"; do installed "$name" || missing+=("$name"); done
   [ ${#missing[@]} -gt 0 ] || return 0
 

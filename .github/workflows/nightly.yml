@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-# Each part of `make test-all` and `make test-rare`, on a runner of its own. The virtual machine needs root.
+# Each part of `make test-all` and `make test-rare`, on a runner of its own.
 name: All tests
 "on":
   schedule:
@@ -23,7 +23,7 @@ jobs:
           persist-credentials: false
       - name: Read tests/parts.yml
         id: list
-        run: echo "parts=$(grep -oP '^[a-z0-9-]+(?=:)' tests/parts.yml | grep -vx vm | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
+        run: echo "parts=$(grep -oP '^[a-z0-9-]+(?=:)' tests/parts.yml | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
 
   part:
     name: ${{ matrix.part }}
@@ -38,7 +38,7 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-          fetch-depth: 0 # the upgrade tests check out earlier releases
+          fetch-depth: 0 # the upgrade tests check out the last release
       - uses: actions/setup-python@a309ff8b426b58ec0e2a45f0f869d46889d02405 # v6.2.0
         with:
           python-version: "3.11"

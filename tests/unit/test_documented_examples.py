@@ -18,7 +18,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sources as catalog_sources
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-GREETER = ROOT / "tests" / "e2e" / "nine_hosts" / "roles" / "greeter"
+GREETER = ROOT / "tests" / "e2e" / "three_hosts" / "roles" / "greeter"
 PAGES = [*ROOT.glob("README*.md"), *ROOT.glob("docs/**/*.md"), *ROOT.glob("roles/*/README.md")]
 
 

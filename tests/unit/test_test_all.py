@@ -139,7 +139,7 @@ def test_a_change_selects_the_parts_that_it_touches(root):
     [
         ("docs/concepts.md", set()),
         ("docs/guides/previews.md", {"applications"}),
-        ("tests/e2e/one_host/test_team.py", {"team"}),
+        ("tests/e2e/one_host/test_team.py", {"commands"}),
         ("inventories/prod/hosts.yml", {"owner", "integration"}),
     ],
 )
@@ -156,12 +156,9 @@ def test_every_pattern_names_a_file_and_every_end_to_end_file_is_in_a_part():
     assert [file for file in tests if not any(parts.is_below(file, each) for each in own)] == []
 
 
-TOO_LONG = pytest.mark.xfail(strict=True, reason="The rare parts take longer than their budget.")
-
-
-@pytest.mark.parametrize(("rare", "budget"), [(False, 150), pytest.param(True, 240, marks=TOO_LONG)])
-def test_the_stated_minutes_fit_the_budget(rare, budget):
-    assert parts.minutes_of([part for part in PARTS if part.rare == rare]) <= budget
+@pytest.mark.parametrize("rare", [False, True])
+def test_the_stated_minutes_fit_the_budget(rare):
+    assert parts.minutes_of([part for part in PARTS if part.rare == rare]) <= 120
 
 
 def test_each_promise_names_a_test_that_exists():

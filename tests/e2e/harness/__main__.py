@@ -6,18 +6,18 @@ from __future__ import annotations
 import subprocess
 import sys
 
-from harness import demo, demo_tour, known_state, support
+from harness import demo, demo_tour, known_state, lab_hosts, support
 
 
 def start_demo() -> None:
-    known_state.DEMO.select()
+    known_state.select()
     with support.using(demo.DEMO.inventory):
         demo_tour.run()
 
 
 STEPS = {
     "demo": start_demo,
-    "nine": known_state.NINE.select,
+    "nine": lambda: known_state.make_current(support.LAB_INVENTORY, lab_hosts.NINE),
     "show": demo_tour.show,
 }
 

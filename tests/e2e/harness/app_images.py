@@ -21,13 +21,10 @@ IMAGES: dict[str, dict[str, str]] = {
     "pypiserver:2.3.2": {"VERSION": "2.3.2"},
     "go-httpbin:2.17.1": {"VERSION": "2.17.1"},
     "go-httpbin:2.18.3": {"VERSION": "2.18.3"},
-    "go-httpbin:crashing": {"VERSION": "2.18.3", "MAX_DURATION": "never"},
     "flower:2": {},
     "datasette:1": {},
-    "notes:1": {},
     "items:1": {},
     "own:1": {},
-    "tasks:1": {},
     "mirror:1": {},
     **{f"{name}:{version}": {"VERSION": version} for name in ("visits", "spa", "django", "node-websockets", "jdbc", "php", "go-volume") for version in "12"},
 }

@@ -7,11 +7,15 @@ import concurrent.futures
 import os
 import re
 import shlex
+import shutil
 import subprocess
 import time
 import typing as t
 
-from harness import lab_hosts, lab_images, pages, prod_copy, support
+import yaml
+from plays import write_files
+
+from harness import lab_hosts, lab_images, pages, prod_copy, released, support
 
 DEMO = prod_copy.ProdCopy(support.DEMO_INVENTORY, lab_hosts.DEMO, vip=200)
 GROUPS = ("edge", "frontend", "api", "worker", "minio", "mongodb", "neo4j", "redis", "prometheus")
@@ -65,3 +69,23 @@ def deploy_by_the_manual() -> None:
     create(own_settings())
     typed(DEPLOY)
     typed(RUN_PIPELINE)
+
+
+def deploy_last_release() -> None:
+    """Deploys the last release's inventories/prod with its own code."""
+    checkout = released.check_out(released.LAST)
+    create(own_settings())
+    overlay = (DEMO.inventory / prod_copy.OVERLAY).read_text()
+    shutil.rmtree(DEMO.inventory / "group_vars")
+    shutil.copytree(checkout / "inventories/prod/group_vars", DEMO.inventory / "group_vars")
+    (DEMO.inventory / prod_copy.OVERLAY).write_text(overlay)
+    for log, playbook in (("last-released", "site.yml"), ("last-released-pipeline", "playbooks/run_pipeline.yml")):
+        support.succeed(log, playbook=playbook, checkout=checkout, timeout=2400)
+
+
+def shorten_waits() -> None:
+    """Gives the next run the lab's waits, and its allowance for direct clients that give up after a second."""
+    lab = yaml.safe_load((support.LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
+    settings = {name: lab[name] for name in ("rollout_gate_healthy_time", "rollout_gate_interval", "probe_budget")}
+    settings["probe_budget"]["websocket"] = {"gap": 5}
+    write_files(DEMO.inventory, {"group_vars/all/waits.yml": {**settings, "platform_canary_seconds": 10}})

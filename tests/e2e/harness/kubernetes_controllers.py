@@ -86,15 +86,6 @@ def register_metrics(service: dict[str, t.Any], cluster: Cluster) -> None:
     cluster.kubectl("wait", f"apiservice/v1beta1.{EXTERNAL}", "--for=condition=Available", "--timeout=180s")
 
 
-@contextlib.contextmanager
-def external_metrics(service: dict[str, t.Any]) -> t.Iterator[None]:
-    try:
-        register_metrics(service, lab.KUBERNETES)
-        yield
-    finally:
-        lab.kubectl("delete", f"apiservice/v1beta1.{EXTERNAL}")
-
-
 def start_keda(cluster: Cluster) -> dict[str, t.Any]:
     """Its operator and its adapter, without its admission webhooks. Returns the service of the adapter."""
     node = cluster.control
@@ -108,13 +99,6 @@ def start_keda(cluster: Cluster) -> dict[str, t.Any]:
     cluster.serve(node, " ".join([adapter, *logins]), **settings)
     cluster.apply("v1", "Service", "keda", SYSTEM, spec={"type": "ExternalName", "externalName": "localhost"})
     return {"name": "keda", "namespace": SYSTEM, "port": 6444}
-
-
-@contextlib.contextmanager
-def keda() -> t.Iterator[None]:
-    """The operator stays afterwards, for its finalizers."""
-    with external_metrics(start_keda(lab.KUBERNETES)):
-        yield
 
 
 @contextlib.contextmanager

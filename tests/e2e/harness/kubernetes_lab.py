@@ -30,9 +30,7 @@ HOSTS, NODES = {"host1": 11, "host2": 12}, {"node1": 21, "node2": 22}
 # The third joins only to replace the others.
 ALL_NODES = {**NODES, "node3": 23}
 POOL = "nodes.lab.test"
-GROUPS = {"edge": ["host1", "host2"], "app": ["host1", "host2"], "registry": ["host2"], "ops": ["host2"]}
-# As few members as can run, which is enough to be reached from a pod.
-STORES = {"mongodb": ["host1"], "redis": ["host2"], "minio": ["host1", "host2"]}
+GROUPS = {"edge": [*HOSTS], "app": [*HOSTS], "registry": ["host2"], "ops": ["host2"], "postgresql": ["host1"]}
 NAMESPACE = "lab"
 REGISTRY = f"{NETWORK}.{HOSTS['host2']}:5000"
 CLUSTER = {"kubeconfig": str(ADMIN), "context": "lab", "namespace": NAMESPACE, "addresses": [f"{NETWORK}.{number}" for number in NODES.values()]}
@@ -104,10 +102,9 @@ def start_cluster() -> None:
     KUBERNETES.start(NODES)
 
 
-def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[str] = (), **variables: t.Any) -> None:
+def write_inventory(**variables: t.Any) -> None:
     settings = yaml.safe_load((support.LAB_INVENTORY / "group_vars" / "all" / "lab.yml").read_text())
-    stores = [name for name in STORES if name in groups]
-    images = lab_images.entries("frontend", "haproxy", "keepalived", *more_images, *stores)
+    images = lab_images.entries("nginx", "haproxy", "keepalived", "postgresql")
     settings |= {
         "platform_name": NAME,
         "platform_vip": f"{NETWORK}.100",
@@ -116,9 +113,8 @@ def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[s
         "platform_operations_networks": [f"{NETWORK}.1/32"],
         "edge_unlimited_networks": [f"{NETWORK}.1/32"],
         "platform_canary_seconds": 5,
-        # A new account restarts Redis, which has one member here.
-        "rollout_accept_outages": ["redis"] * ("redis" in groups),
-        "platform_accept_risks": ["MONGODB_TOO_FEW_MEMBERS", "REDIS_TOO_FEW_NODES", "MINIO_TOO_FEW_NODES", "MINIO_HOST_LOSS"],
+        "platform_postgresql": True,
+        "platform_accept_risks": ["POSTGRESQL_TOO_FEW_MEMBERS"],
         "platform_images": {image["name"]: f"{REGISTRY}/{image['name']}@{image['digest']}" for image in images},
         "registry_images": images,
     }
@@ -128,17 +124,12 @@ def write_inventory(groups: t.Mapping[str, list[str]], more_images: t.Sequence[s
     earlier = {*before.get("platform_apps", ()), *before.get("remove_apps", ())}
     settings["remove_apps"] = sorted(earlier - set(variables.get("platform_apps", ())))
     SETTINGS.write_text(yaml.safe_dump({**settings, **variables}))
-    (INVENTORY / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in groups.items()}}}))
+    (INVENTORY / "hosts.yml").write_text(yaml.safe_dump({"all": {"children": {group: {"hosts": dict.fromkeys(hosts)} for group, hosts in GROUPS.items()}}}))
 
 
-def groups(stores: bool = False) -> dict[str, list[str]]:
-    """Data tiers stay once they are there."""
-    return {**GROUPS, **(STORES if stores or "mongodb" in (INVENTORY / "hosts.yml").read_text() else {})}
-
-
-def deploy(log: str, apps: t.Mapping[str, t.Any], *arguments: str, stores: bool = False, cluster: t.Any = CLUSTER, **options: t.Any) -> support.Run:
+def deploy(log: str, apps: t.Mapping[str, t.Any], *arguments: str, cluster: t.Any = CLUSTER, **options: t.Any) -> support.Run:
     """Runs a playbook, by default site.yml, with these applications."""
-    write_inventory(groups(stores), platform_apps=dict(apps), platform_kubernetes={"lab": cluster})
+    write_inventory(platform_apps=dict(apps), platform_kubernetes={"lab": cluster})
     return support.playbook(f"kubernetes-{log}", *arguments, timeout=2400, **options)
 
 
@@ -148,7 +139,7 @@ def httpbin(version: str, **keys: t.Any) -> dict[str, t.Any]:
 
 
 def start_platform() -> None:
-    write_inventory(GROUPS)
+    write_inventory()
     support.succeed("kubernetes-platform", timeout=2400)
     for node in ALL_NODES:
         folder = f"/etc/containerd/certs.d/{REGISTRY}"
@@ -164,6 +155,7 @@ def remove() -> None:
 @contextlib.contextmanager
 def running() -> t.Iterator[None]:
     """Starts what is missing. All helpers work on this lab meanwhile."""
+    programs.compile_missing("metrics-server", "kube-router", "metallb-controller", "metallb-speaker")
     lab_images.entries()
     lab_hosts.shut_down_shared()
     before = dict(os.environ)

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import sys
 
-from harness import demo_tour, kubernetes_lab, kubernetes_programs, scaling_load, support
+from harness import demo_tour, known_state, kubernetes_lab, kubernetes_programs, scaling_load, support
 from harness import kubernetes_prod as prod
 
 PLACES = """\
@@ -25,8 +25,13 @@ def show_places() -> None:
 
 def run() -> None:
     phases, seen = demo_tour.Phases(), scaling_load.Seen()
-    print("Deploy inventories/prod on three hosts, and start a cluster of one node", flush=True)
-    with prod.running():
+    prod.compile_programs()
+    with known_state.in_use():
+        with phases.phase("hosts", "Start the demo's three hosts. A first deployment takes about ten minutes"):
+            known_state.start()
+            known_state.mark_changed()
+        with phases.phase("cluster", "Start a cluster of one node"):
+            prod.start_cluster()
         pods = scaling_load.Pods()
         with scaling_load.visitors(seen):
             with phases.phase("move", "Add inventories/kubernetes.yml, and deploy while visitors write"):
@@ -39,14 +44,14 @@ def run() -> None:
                 scaling_load.queue_runs(pods, seen)
         print()
         show_places()
-    print(f"\n{pods}\n\n{seen}")
+    print(f"\n{pods}\n\n{seen}\nTimes: {phases}.")
     if seen.failures or seen.lost:
         sys.exit("\n".join([*seen.failures[:10], *seen.lost[:10]]))
 
 
 def remove() -> None:
-    """Also the lab of tests/e2e/kubernetes, which E2E_KEEP=1 leaves."""
-    prod.remove()
+    """Removes the cluster, and that of tests/e2e/kubernetes. The three hosts return to their snapshot, and are off."""
+    known_state.select()
     kubernetes_lab.remove()
 
 

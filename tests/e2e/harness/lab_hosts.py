@@ -6,7 +6,6 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import json
-import os
 import pathlib
 import shutil
 import subprocess
@@ -20,7 +19,9 @@ VAULT = "group_vars/all/vault.yml"
 # The last number of each address.
 DEMO = {"node1": 201, "node2": 202, "node3": 203}
 NINE = yaml.safe_load((support.REPO / "roles/lab/defaults/main.yml").read_text())["lab_hosts"]
-SHARED = {*DEMO, *NINE}
+# The cluster that may run beside the demo.
+DEMO_NODE = {"cluster1": 234}
+SHARED = {*DEMO, *DEMO_NODE, *NINE}
 # This machine, as the hosts see it.
 CONTROLLER = "198.18.0.1"
 IMAGES = {"debian12": "host-debian12", "debian13": "host", "stock": "stock-machine"}
@@ -49,17 +50,6 @@ def remove(names: t.Iterable[str]) -> None:
 
 
 @contextlib.contextmanager
-def coming_back(*names: str) -> t.Iterator[None]:
-    """A host of the lab is a container: something has to start it again after a reboot."""
-    containers = [f"{support.LAB}-{name}" for name in names]
-    docker("update", "--restart=always", *containers)
-    try:
-        yield
-    finally:
-        docker("update", "--restart=no", *containers)
-
-
-@contextlib.contextmanager
 def outsider() -> t.Iterator[str]:
     """A container with Python on the lab's network, whose address no inventory knows."""
     options = ("--detach", "--rm", f"--network={support.LAB}", "--entrypoint=sleep")
@@ -68,19 +58,6 @@ def outsider() -> t.Iterator[str]:
         yield made
     finally:
         docker("rm", "--force", "--volumes", made)
-
-
-@contextlib.contextmanager
-def outgoing_rules(*chains: str) -> t.Iterator[None]:
-    """Chains of nftables for this machine's own connections to the lab. They replace those that a killed test has left."""
-    nft = [*(["sudo"] if os.geteuid() else []), "nft", "-f", "-"]
-    removal = "table ip novacorrente_lab {}\ndelete table ip novacorrente_lab\n"
-    rules = "".join(f"chain c{number} {{ {chain} }}\n" for number, chain in enumerate(chains))
-    subprocess.run(nft, input=f"{removal}table ip novacorrente_lab {{\n{rules}}}\n", text=True, check=True)
-    try:
-        yield
-    finally:
-        subprocess.run(nft, input=removal, text=True, check=True)
 
 
 def recreate() -> None:

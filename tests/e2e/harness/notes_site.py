@@ -220,17 +220,6 @@ class Notes(Installed):
         """Makes ``folder`` a build context for an image of app_images."""
         write_files(self.directory, {f"{folder}/Dockerfile": f"FROM {app_images.build(image)}\n{more}\n"})
 
-    @contextlib.contextmanager
-    def restarting_redis(self, what):
-        """Its only member is away for a moment, as the plan announces. Nothing else fails, and no write is lost."""
-        with self.visited() as (reads, writes):
-            yield
-        reads.assert_none_failed(f"{what}, reads")
-        print(f"{what}, writes: {len(writes.failures)} of {len(writes.answers) + len(writes.failures)} requests failed")
-        assert len(writes.failures) <= 20, writes.failures
-        assert all("ConnectionError" in each for each in writes.failures), writes.failures
-        self.assert_none_lost(what)
-
     def refused(self, *words, **options):
         done = self.corrente(*words, status=None, **options)
         shown = (done.stdout + done.stderr).decode()

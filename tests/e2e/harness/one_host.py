@@ -88,18 +88,18 @@ def running():
             lab_hosts.remove(SPARE_HOSTS)
 
 
-def add_spare_hosts(notes, count, skipped=0):
+def add_spare_hosts(notes, count):
     """Starts empty servers, and returns the address of each by its name."""
-    hosts = dict(list(SPARE_HOSTS.items())[skipped : skipped + count])
+    hosts = dict(list(SPARE_HOSTS.items())[:count])
     lab_hosts.add(hosts, HOME / "spare")
     added = dict(zip(hosts, user_project.addresses_of(HOME / "spare", hosts), strict=True))
     notes.project.addresses += added.values()
     return added
 
 
-def rent_server(notes, user="root", skipped=0):
+def rent_server(notes, user="root"):
     """Starts an empty server that admits only ``user``, and returns its address."""
-    ((name, address),) = add_spare_hosts(notes, 1, skipped).items()
+    ((name, address),) = add_spare_hosts(notes, 1).items()
     steps = [f"install -D -m 0600 ~operator/.ssh/authorized_keys ~{user}/.ssh/authorized_keys"]
     if user != "root":
         account = f"useradd --create-home --no-user-group --shell /bin/bash --password '*' {user}"

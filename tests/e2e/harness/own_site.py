@@ -16,7 +16,6 @@ from harness import app_images, demo, lab_images, prod_copy, support, visitors
 SOURCES = support.REPO / ".lab/own"
 OVERLAY = demo.DEMO.inventory / prod_copy.OVERLAY
 API = 'COPY . .\nCMD ["uvicorn", "main:app", "--host=0.0.0.0"]\n'
-FRONTEND = 'ARG API_URL\nRUN echo "$API_URL" > index.html\nCMD ["python", "-m", "http.server", "8080"]\n'
 
 
 def write_release(name, folder):
@@ -27,17 +26,13 @@ def write_release(name, folder):
     return version
 
 
-def write_frontend(folder):
-    write_files(SOURCES / folder, {"Dockerfile": f"FROM {app_images.build('own:1')}\n{FRONTEND}"})
-
-
-def replace_example(entries, *images):
-    """Returns what `corrente doctor` has said before step 3. ``images`` are those of the stores that are added."""
+def replace_example(entries):
+    """Returns what `corrente doctor` has said before step 3."""
     own_applications.replace_example(demo.DEMO.inventory, entries, SOURCES)
     # The lab's images of the example stand for those of application.yml.
     settings = yaml.safe_load(OVERLAY.read_text())
     kept = settings["registry_sources"].keys() - {"api", "pipeline", "frontend"}
-    OVERLAY.write_text(yaml.safe_dump({**settings, "registry_sources": lab_images.sources(*kept, *images)}))
+    OVERLAY.write_text(yaml.safe_dump({**settings, "registry_sources": lab_images.sources(*kept)}))
     advice = demo.typed("corrente doctor || true").text
     own_applications.edit_hosts(demo.DEMO.inventory, entries)
     support.inventory.cache_clear()

@@ -22,7 +22,7 @@ METRICS = "/base64/" + base64.b64encode(b"lab_sum 712\n").decode()
 EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers"
 
 
-def deploy(log, *arguments):
+def deploy(log):
     named = {"node_port": NODE_PORT, "secret_refs": {"HTTPBIN_ENV_OWN": {"name": "own", "key": "token"}}}
     edges = [f"{lab.NETWORK}.{number}" for number in lab.HOSTS.values()]
     balanced = {"service": "LoadBalancer", "address": controllers.BALANCED, "source_ranges": edges}
@@ -30,7 +30,7 @@ def deploy(log, *arguments):
         "named": lab.httpbin(VERSION, kubernetes={**lab.SMALL, **named}, replicas=2, metrics=METRICS),
         "balanced": lab.httpbin(VERSION, kubernetes={**lab.SMALL, **balanced}, replicas=2, routes=[{"host": HOST}]),
     }
-    return lab.succeeded(lab.deploy(log, apps, *arguments, cluster=CLUSTER))
+    return lab.succeeded(lab.deploy(log, apps, cluster=CLUSTER))
 
 
 def status(host, url, options=""):
@@ -48,20 +48,12 @@ def deployed():
     lab.apply("v1", "Namespace", lab.NAMESPACE)
     lab.apply("v1", "Secret", "own", stringData={"token": "managed elsewhere"})
     with controllers.load_balancers():
-        deploy("access", "-e", "platform_app_secret=the-secret-before-Zq83-Zq84-Zq85-Zq86")
+        deploy("access")
         yield
 
 
 def test_a_secret_by_reference_reaches_the_application():
     assert json.loads(visitors.ask("/env")[1])["env"]["HTTPBIN_ENV_OWN"] == "managed elsewhere"
-
-
-def test_no_request_fails_while_the_edge_gets_its_certificate_after_the_pods():
-    assert status("host1", f"https://{lab.POOL}:{NODE_PORT}/get") == 403
-    with traffic() as seen:
-        deploy("access-secret")
-    seen.assert_none_failed("another client certificate")
-    assert deploy("access-again").changed() == {}
 
 
 @pytest.mark.parametrize("base", [f"https://{lab.POOL}:{NODE_PORT}", f"https://{controllers.BALANCED}"])

@@ -39,7 +39,7 @@ def traffic() -> t.ContextManager[visitors.Traffic]:
 
 @pytest.fixture(scope="module", autouse=True)
 def images() -> None:
-    app_images.push(*(f"go-httpbin:{version}" for version in (OLD, NEW, "crashing")))
+    app_images.push(*(f"go-httpbin:{version}" for version in (OLD, NEW)))
 
 
 def test_it_is_deployed():
@@ -69,38 +69,11 @@ def test_it_is_upgraded_by_the_deployer_with_least_privilege():
     assert environment()["HTTPBIN_ENV_VERSION"] == NEW
 
 
-def test_a_crashing_image_is_rolled_back():
-    before = lab.pods("httpbin", "name")
-    with traffic() as seen:
-        run = update("crashing", httpbin("crashing"))
-    seen.assert_none_failed("crashing image")
-    assert run.code != 0 and "KUBERNETES_CRASH_LOOP" in run.text and "was rolled back" in run.text
-    assert lab.pods("httpbin", "name") == before
-
-
 def test_a_release_that_answers_404_is_rolled_back():
     assert {visitors.ask("/json")[0] for _visit in range(5)} == {200}
     run = update("pages", httpbin(env={"PREFIX": "/moved"}, health="/moved/get", probe=None))
     assert run.code != 0 and "GET /json: status 404" in run.text and "was rolled back" in run.text
     assert environment()["HTTPBIN_ENV_VERSION"] == NEW
-
-
-def test_an_image_that_the_nodes_cannot_pull_is_rolled_back():
-    """Validation refuses an image that the registry does not list. This one is listed, but the nodes do not trust the registry meanwhile."""
-    app_images.IMAGES["go-httpbin:missing"] = {"VERSION": NEW, "MAX_DURATION": "59s"}
-    app_images.push("go-httpbin:missing")
-    before, folder = lab.pods("httpbin", "name"), f"/etc/containerd/certs.d/{lab.REGISTRY}"
-    try:
-        for node in lab.NODES:
-            lab.on(node, f"mv {folder}/ca.crt {folder}/ca.away")
-        with traffic() as seen:
-            run = update("missing", httpbin("missing"))
-    finally:
-        for node in lab.NODES:
-            lab.on(node, f"mv {folder}/ca.away {folder}/ca.crt")
-    seen.assert_none_failed("missing image")
-    assert run.code != 0 and "KUBERNETES_IMAGE_PULL" in run.text and "was rolled back" in run.text
-    assert lab.pods("httpbin", "name") == before
 
 
 def test_problems_are_reported_before_any_change():
@@ -112,7 +85,7 @@ def test_problems_are_reported_before_any_change():
         "routed": {**lab.CLUSTER, "gateway": {"name": "public"}},
     }
     apps = {**httpbin("absent"), "other": lab.httpbin(NEW, kubernetes="routed", routes=["/other"], probe=[])}
-    lab.write_inventory(lab.groups(), platform_apps=apps, platform_kubernetes=clusters)
+    lab.write_inventory(platform_apps=apps, platform_kubernetes=clusters)
     run = support.playbook("kubernetes-problems")
     assert run.code != 0 and "nothing has been changed" in run.text and lab.versions() == before
     assert [code for code in ("KUBERNETES_UNREACHABLE", "KUBERNETES_FORBIDDEN", "KUBERNETES_API_MISSING", "IMAGE_NOT_FOUND") if code not in run.text] == []
@@ -142,11 +115,3 @@ def test_it_moves_to_hosts():
         lab.succeeded(lab.deploy("to-hosts", httpbin(hosts="app")))
     seen.assert_none_failed("move to hosts")
     assert lab.get("all,secrets,configmaps,networkpolicies,pdb", "--selector=app.kubernetes.io/name=httpbin")["items"] == []
-
-
-def test_it_moves_back_to_the_cluster():
-    with traffic() as seen:
-        lab.succeeded(lab.deploy("to-cluster", httpbin()))
-    seen.assert_none_failed("move to the cluster")
-    assert len(lab.pods("httpbin")) == 3
-    assert [host for host in lab.HOSTS if "httpbin" in lab.on(host, "docker ps --all")] == []

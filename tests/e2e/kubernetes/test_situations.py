@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import json
 import os
 import socket
@@ -154,8 +155,7 @@ def trimmed(value: t.Any) -> t.Any:
     return {key: trimmed(item) for key, item in value.items() if key != "managedFields"} if isinstance(value, dict) else value
 
 
-@pytest.mark.parametrize("situation", TABLE)
-def test_the_gate_finds(situation):
+def bring_about(situation: str) -> Scene:
     scene = Scene(situation)
     admin = scene.api
     try:
@@ -166,6 +166,24 @@ def test_the_gate_finds(situation):
             lab.on("node1", "systemctl kill --signal=CONT kube-controller-manager")
         for kind in ("Deployment", "CronJob", "Service", "HorizontalPodAutoscaler"):
             admin.delete(kind, situation)
+    return scene
+
+
+@pytest.fixture(scope="module")
+def scenes(namespace, request):
+    """Brings about the selected situations, several at a time. The one that stops the controller is alone."""
+    chosen = [item.callspec.params["situation"] for item in request.session.items if item.module is request.module]
+    begun = {}
+    for is_alone in (False, True):
+        with concurrent.futures.ThreadPoolExecutor(6) as pool:
+            own = [name for name in chosen if (name == "generation-not-observed") == is_alone]
+            begun |= {name: pool.submit(bring_about, name) for name in own}
+    return begun
+
+
+@pytest.mark.parametrize("situation", TABLE)
+def test_the_gate_finds(scenes, situation):
+    scene = scenes[situation].result()
     text = json.dumps({"objects": trimmed(dict(scene.snapshot.objects)), "error": scene.snapshot.error}, sort_keys=True)
     assert "Hunter2Hunter2" not in text
     if os.environ.get("E2E_RECORD") == "1":

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The verbs of `corrente` with an application on the cluster."""
+"""The verbs of `corrente` with an application on the cluster, and what its pods reach."""
 
 import json
 import os
@@ -15,6 +15,8 @@ from harness import kubernetes_lab as lab
 pytestmark = pytest.mark.long
 
 COUNTS = "import itertools, time\nfor n in itertools.count(): print('line', n, flush=True); time.sleep(0.2)"
+SMALL, WAITS = {"kubernetes": lab.SMALL, "replicas": 1}, {"entrypoint": ["sleep"], "command": ["infinity"]}
+READ = "import os, urllib.request; print(urllib.request.urlopen(os.environ['PAGE']).read().decode())"
 PROJECT = lab.ROOT / "project"
 
 
@@ -36,16 +38,44 @@ def images():
     return [each["images"][0].partition("@")[0].rpartition("/")[2] for each in json.loads(corrente("status", "counter", "--json"))["members"]]
 
 
+def neighbours():
+    python = {"image": app_images.reference("visits:1"), "entrypoint": ["python"], "stop_seconds": 1}
+    caller = {**WAITS, "stop_seconds": 1, "env": {"PAGE": "${page.url}"}}
+    pod = {**SMALL, **caller, "image": "{{ platform_images.postgresql }}", "uses": ["postgresql", "page"]}
+    return {
+        "page": {**SMALL, **python, "command": "-m http.server 8080", "port": 8080, "drain_seconds": 1},
+        "container": {**python, **caller, "hosts": "ops"},
+        "pod": {**pod, "env": {**caller["env"], "DATABASE_URL": "${postgresql.url}"}},
+        "nightly": {**SMALL, **python, "command": ["-c", "print('the job has run')"], "schedule": "0 2 * * 7"},
+    }
+
+
 @pytest.fixture(scope="module", autouse=True)
 def counter():
     app_images.push("visits:1", "visits:2")
     app = {"image": app_images.reference("visits:1"), "kubernetes": lab.SMALL, "replicas": 2, "secrets": {"TOKEN": "s3cret-Zq81"}}
     app.update(entrypoint=["python", "-c", COUNTS], writable=["/data"])
-    lab.succeeded(lab.deploy("verbs", {"counter": app}))
+    lab.succeeded(lab.deploy("verbs", {"counter": app, **neighbours()}))
     shutil.rmtree(PROJECT, ignore_errors=True)
     (PROJECT / "inventories").mkdir(parents=True)
     for name, target in {"inventories/lab": lab.INVENTORY, "ansible.cfg": support.REPO / "ansible.cfg", "tools": support.REPO / "tools"}.items():
         (PROJECT / name).symlink_to(target)
+
+
+def test_a_pod_uses_postgresql_and_another_application_which_a_host_calls_too():
+    def in_pod(*words):
+        return lab.kubectl("exec", "deployment/pod", "--container=app", "--", *words)
+
+    sql = "create table if not exists t as select 42 as answer; select answer from t"
+    assert in_pod("sh", "-c", f'psql "$DATABASE_URL" -qAtc "{sql}"').strip() == "42"
+    assert "Directory listing" in in_pod("python3", "-c", READ)
+    assert b"Directory listing" in corrente("exec", "container", "--", "python", "-c", READ)
+
+
+def test_a_scheduled_job_runs_to_its_end():
+    lab.kubectl("create", "job", "tonight", "--from=cronjob/nightly")
+    lab.kubectl("wait", "job/tonight", "--for=condition=Complete", "--timeout=120s")
+    assert "the job has run" in lab.kubectl("logs", "job/tonight", "--container=app")
 
 
 @pytest.mark.parametrize("verb", ["run", "exec"])

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The first `corrente deploy` of a new host ends suddenly, and the next one finishes it."""
+"""The first `corrente deploy` of a new host is killed and loses power while it installs packages, and the next one finishes it."""
 
 import os
 import signal
@@ -10,16 +10,11 @@ import pytest
 
 from harness import lab_hosts, support, user_project
 
-pytestmark = [pytest.mark.long, pytest.mark.rare]
+pytestmark = pytest.mark.long
 
 HOST = "killed1"
 # The lab's image has these, and a new server does not.
 INSTALLED = "docker.io docker-registry nftables"
-POINTS = {
-    "packages": "grep -qs Unpacking /run/platform-packages/apt.log",
-    "start": "ls /srv/platform/web/current",
-    "monitoring": "ls /etc/prometheus/platform/prometheus.yml",
-}
 DEPLOY = (sys.executable, "-P", "-m", "corrente", "deploy")
 COMMAND = {"PYTHONPATH": str(support.REPO / "cli")}
 
@@ -45,23 +40,20 @@ def kill_at(project, condition):
             os.killpg(running.pid, signal.SIGKILL)
 
 
-@pytest.mark.parametrize("point", POINTS)
-def test_the_next_deployment_finishes_it(point):
+def test_the_next_deployment_finishes_it():
     with user_project.project("killed", 1, names={HOST: 243}) as project:
         (address,) = project.addresses
-        if point == "packages":
-            on_host(f"DEBIAN_FRONTEND=noninteractive apt-get purge --yes {INSTALLED}")
+        on_host(f"DEBIAN_FRONTEND=noninteractive apt-get purge --yes {INSTALLED}")
         project.init([address], "go-httpbin:2.18.3", port=8080, app="web")
-        kill_at(project, POINTS[point])
-        if point == "packages":
-            # The installation goes on, and starts nothing while there is no firewall.
-            on_host("flock --shared /run/platform-packages/wanted true")
-            assert on_host(f"dpkg-query --show --showformat '${{db:Status-Status}} ' {INSTALLED}") == "installed " * 3
-            assert listening() == {"22"}
-            kill_at(project, "grep -qs Unpacking.promtool /run/platform-packages/apt.log")
-            lab_hosts.cut_power([HOST])
-            lab_hosts.docker("start", f"{support.LAB}-{HOST}")
-            support.wait_for("SSH", lambda: "22" in listening(), 60)
+        kill_at(project, "grep -qs Unpacking /run/platform-packages/apt.log")
+        # The installation goes on, and starts nothing while there is no firewall.
+        on_host("flock --shared /run/platform-packages/wanted true")
+        assert on_host(f"dpkg-query --show --showformat '${{db:Status-Status}} ' {INSTALLED}") == "installed " * 3
+        assert listening() == {"22"}
+        kill_at(project, "grep -qs Unpacking.promtool /run/platform-packages/apt.log")
+        lab_hosts.cut_power([HOST])
+        lab_hosts.docker("start", f"{support.LAB}-{HOST}")
+        support.wait_for("SSH", lambda: "22" in listening(), 60)
         assert "Deployed." in project.run(*DEPLOY, **COMMAND).text
         assert project.ask(address, "/get")[0] == 200
         units = "docker prometheus platform-exporter platform-firewall restic-rest-server platform-backup-ledger.timer"

@@ -9,43 +9,26 @@ import contextlib
 import pathlib
 
 import pytest
-import yaml
 
-from harness import one_host, support
+from harness import one_host, parts
 
 # The journey and the tutorial keep the default waits, with which a release takes two minutes.
 QUICK = {"platform_canary_seconds": 5, "rollout_gate_healthy_time": 3, "rollout_gate_interval": 1}
-PARTS = yaml.safe_load((support.REPO / "tests/parts.yml").read_text())
-
-
-def place_of(path):
-    """The part that runs this file, and the file's position in it. A file without a part is alone."""
-    file = path.relative_to(support.REPO).as_posix()
-    for name, part in PARTS.items():
-        if file in part["run"]:
-            return name, part["run"].index(file)
-    return file, 0
 
 
 def pytest_generate_tests(metafunc):
-    """As a parameter, the part ends the fixture when a run of the whole folder reaches the next part."""
-    if "notes" in metafunc.fixturenames:
-        part, _position = place_of(metafunc.definition.path)
-        metafunc.parametrize("notes", [pytest.param(part, id=pytest.HIDDEN_PARAM)], indirect=True, scope="session")
+    parts.give_part(metafunc, "notes")
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items):
-    own = [number for number, item in enumerate(items) if item.path.parent == pathlib.Path(__file__).parent]
-    ordered = sorted((items[number] for number in own), key=lambda item: place_of(item.path))
-    for number, item in zip(own, ordered, strict=True):
-        items[number] = item
+    parts.put_in_order(items, pathlib.Path(__file__).parent)
 
 
 @pytest.fixture(scope="session")
 def notes(request):
     """Its attribute ``deployment`` is the output of the shared deployment."""
-    modules = dict.fromkeys(item.module for item in request.session.items if place_of(item.path)[0] == request.param)
+    modules = dict.fromkeys(item.module for item in parts.tests_of(request))
     preparing = [module.prepare for module in modules if hasattr(module, "prepare")]
     with one_host.running() as site, contextlib.ExitStack() as servers:
         site.site.write(quick=QUICK)

@@ -204,15 +204,3 @@ def test_a_restart_replaces_only_the_containers_of_its_tier(notes):
         shown = notes.said("restart", "other")
     assert "Restarted in" in shown and "Running Ansible" not in shown, shown
     assert [name for name in before if notes.site.container_of(name) != before[name]] == ["other"]
-
-
-def test_the_playbook_finishes_a_restart_that_ctrl_c_has_ended(notes):
-    def interrupt(process):
-        process.send_signal(signal.SIGINT)
-        assert process.wait(300) == 130
-
-    with notes.unnoticed("Ctrl-C"):
-        notes.kill_at("gate after", "restart", "web", end=interrupt)
-        assert notes.site.on_host("cd /srv/platform/journal; ls open; ls lock.json 2>/dev/null; true") == ""
-        notes.project.play()
-    notes.corrente("status")

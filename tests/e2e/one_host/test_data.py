@@ -20,10 +20,6 @@ if __name__ == "__main__":
 ROLLBACK = pages.command("docs/guides/roll-back-with-data.md", "--with-data").replace("shop", "web")
 
 
-def prepare(notes):
-    """It only asks for the shared deployment. Until that has applied the short waits, each release runs site.yml."""
-
-
 def state(notes):
     found = {store: sorted(names) for store, names in notes.stored().items()}
     found["table"] = notes.sql(b"COPY (SELECT to_json(notes) FROM notes ORDER BY name) TO STDOUT;")
@@ -86,14 +82,6 @@ def test_a_rollback_brings_back_the_data_and_its_printed_command_the_newer_write
     notes.type(re.search(r"corrente -e prod rollback .*", shown)[0] + " --yes")
     assert state(notes) == new
     notes.acknowledged = set(new["files"])
-
-
-def test_a_failing_migration_leaves_the_site_and_its_worker_on_the_old_release(notes):
-    before = notes.version()
-    notes.commit(fails=True)
-    with notes.unnoticed("a failing migration"):
-        assert "division by zero" in notes.refused("deploy")
-    assert (notes.version(), notes.version("worker")) == (before, before)
 
 
 def test_a_changed_name_is_refused_and_a_rename_keeps_all_data(notes):

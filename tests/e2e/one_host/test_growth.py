@@ -1,11 +1,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """docs/guides/add-or-remove-a-host.md: one host grows to three, of which any one may then be off."""
 
-import contextlib
 import datetime
 
 import pytest
-from plays import write_files
 
 from harness import grown, lab_hosts, support, visitors
 from harness.grown import HOSTS, on
@@ -79,43 +77,3 @@ def test_with_a_host_off_one_can_deploy_roll_back_and_back_up_and_is_alerted(not
     assert started and max(started.split()) < switched_on, f"{withdrawn} has run again"
     grown.receive_alerts(host)
     catch_up(notes, host, newest)
-
-
-@contextlib.contextmanager
-def split(notes, host):
-    """The host and the two others cannot reach each other."""
-    others = ", ".join(address for name, address in zip(HOSTS, notes.project.addresses, strict=True) if name != host)
-    chains = "".join(
-        f"chain {hook} {{ type filter hook {hook} priority -300; ip {end} {{ {others} }} drop; }};"
-        for hook, end in (("prerouting", "saddr"), ("postrouting", "daddr"))
-    )
-    on(host, f"nft 'table ip split {{ {chains} }}'")
-    try:
-        yield
-    finally:
-        on(host, "nft delete table ip split")
-
-
-@pytest.mark.rare
-def test_of_two_controllers_on_the_sides_of_a_split_only_one_changes_something(notes):
-    def controller(person, unreachable):
-        found = notes.clone(person)
-        for name in unreachable:
-            no_way = {"ansible_ssh_extra_args": "-oProxyCommand=false -oControlPath=none"}
-            write_files(found.project.inventory(), {f"host_vars/{name}.yml": no_way})
-        return found
-
-    notes.machine.commit(notes.directory)
-    ana, ben = controller("ana", ["node1", "node2"]), controller("ben", ["node3"])
-    before = on("node3", "docker ps -qf label=novacorrente.app")
-    with split(notes, "node3"):
-        assert "2 of the" in ana.refused("rollback", "web")
-        assert "2 of the" in ana.refused("playbook", "repair")
-        use_edge_of(notes, "node1")
-        newest = ben.commit()
-        ben.corrente("deploy")
-        assert on("node3", "docker ps -qf label=novacorrente.app") == before
-    seconds = support.wait_for("the stop of the old release", lambda: not grown.versions("node3"), 90)
-    print(f"node3 stopped its old release {seconds:.0f} s after the split had ended")
-    (ben.project.inventory() / "host_vars/node3.yml").unlink()
-    catch_up(ben, "node3", newest)

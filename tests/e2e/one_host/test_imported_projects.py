@@ -85,9 +85,7 @@ PROJECTS = {
 }
 # The site already uses these services, so the import would leave the projects their own servers.
 SHARED_SERVERS = {"django": ["--to-platform=queue"], "fastapi": ["--to-platform=graph"]}
-each_project = pytest.mark.parametrize(
-    "name", [pytest.param(name, marks=[pytest.mark.rare] * (name != "django")) for name in PROJECTS]
-)
+each_project = pytest.mark.parametrize("name", PROJECTS)
 
 
 def on_lab_bases(text):

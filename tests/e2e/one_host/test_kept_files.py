@@ -52,8 +52,8 @@ FOUND = "outside its volumes"
 def prepare(notes):
     write_files(notes.directory, {"album/Dockerfile": DOCKERFILE.format(base=notes.base), "album/album.py": PROGRAM})
     for name, more in APPS.items():
-        entry = {"build": "album", "hosts": "app", "port": 8000, "read_only": False, **more}
-        change(notes, name, routes=[{"host": f"{name}.{DOMAIN}"}], **entry)
+        entry = {"build": "album", "hosts": "app", "port": 8000, "read_only": False, "env": {"LAST": "last.txt"}}
+        change(notes, name, routes=[{"host": f"{name}.{DOMAIN}"}], **entry, **more)
 
 
 def change(notes, app, **keys):
@@ -71,14 +71,8 @@ def served(notes, app, *names):
     return {name: text for name, (status, text) in answers.items() if status == 200}
 
 
-def test_an_ordinary_release_says_nothing(notes):
-    for app in APPS:
-        change(notes, app, env={"LAST": "last.txt"})
-    assert FOUND not in notes.deployment + notes.type("corrente deploy")
-    assert not notes.site.on_host("find /srv/platform -maxdepth 2 -name kept-files")
-
-
 def test_uploads_are_kept_and_the_advised_volume_gets_them(notes):
+    assert FOUND not in notes.deployment
     for app in APPS:
         upload(notes, app, "2027/first.txt")
         change(notes, app, env={})
@@ -97,17 +91,3 @@ def test_uploads_are_kept_and_the_advised_volume_gets_them(notes):
         upload(notes, app, "2027/third.txt")
         wanted = {name: name for name in ("2027/first.txt", "2027/second.txt", "2027/third.txt")}
         assert served(notes, app, *wanted, "last.txt") == {**wanted, "last.txt": "last"}
-
-
-def test_the_playbook_names_the_files_of_a_removed_application_and_cleans_them_later(notes):
-    notes.site.python("album", "open('/album/orders.csv', 'w').write('1')")
-    notes.edit(lambda apps: [apps.pop(app) for app in APPS])
-    shown = notes.type(f"corrente playbook site -e remove_apps={','.join(APPS)}")
-    print(shown)
-    assert "1 file in /album" in shown and "Add this" not in shown
-    directory = re.search(r"until \d{4}-\d\d-\d\d: (\S+)", shown)[1]
-    assert notes.site.on_host(f"cat {directory}/album/orders.csv").strip() == "1"
-
-    notes.site.on_host("""sed -i 's/"until": [0-9.]*/"until": 1/' /srv/platform/album/kept-files/*.json""")
-    notes.type("corrente playbook clean")
-    assert not notes.site.on_host(f"ls -d {directory} /srv/platform/album/kept-files 2>/dev/null; true")

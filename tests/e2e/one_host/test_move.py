@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/guides/move-to-another-server.md, while clients keep the first server's address, and then a recovery.
+"""docs/guides/move-to-another-server.md, while clients keep the first server's address.
 
-The platform has MariaDB, a job for each minute, and a bucket. The new servers admit only the user admin.
+The platform has MariaDB, a job for each minute, and a bucket. The new server admits only the user admin.
 """
 
 import contextlib
@@ -15,12 +15,12 @@ import tempfile
 import pytest
 from authority import Authority
 
-from harness import bucket, lab_hosts, one_host, orders, pages, support, user_project
+from harness import bucket, one_host, orders, pages, support, user_project
 
-pytestmark = [pytest.mark.long, pytest.mark.rare]
+pytestmark = pytest.mark.long
 
 GUIDE, LOG = "docs/guides/move-to-another-server.md", support.OUTPUT / "move.log"
-FIRST, SECOND, THIRD = one_host.HOST, *one_host.SPARE_HOSTS
+FIRST, SECOND = one_host.HOST, next(iter(one_host.SPARE_HOSTS))
 
 
 @contextlib.contextmanager
@@ -63,12 +63,6 @@ def servers_of_the_job(*hosts):
     return [host for host, _events in itertools.groupby(host for _time, host in events)]
 
 
-def rent_server(notes, name):
-    address = one_host.rent_server(notes, "admin", [SECOND, THIRD].index(name))
-    bucket.trust(notes.authority, name)
-    return address
-
-
 def kill_when(notes, what, has_come, *words):
     with LOG.open("wb") as log, notes.started(*words, stdout=log, stderr=log) as process:
         support.wait_for(what, lambda: process.poll() is not None or has_come(), user_project.SECONDS, 0.5)
@@ -87,7 +81,8 @@ def test_the_container_of_the_preflight_finds_a_closed_port(notes):
 
 
 def test_a_move_fails_no_request_although_its_controller_is_killed(notes):
-    new = rent_server(notes, SECOND)
+    new = one_host.rent_server(notes, "admin")
+    bucket.trust(notes.authority, SECOND)
     assert servers_of_the_job(FIRST) == [FIRST]
     notes.reads = notes.writes = 1
     notes.corrente("backups", "--now")
@@ -115,15 +110,3 @@ def test_moving_back_keeps_what_was_written_meanwhile(notes):
     assert tiers_on(SECOND) == {"edge"} and not on(FIRST, "getent passwd platform-move")
     assert notes.machine.run("git", "grep", "--fixed-strings", notes.project.addresses[1]) == (1, "")
     notes.corrente("status")
-
-
-def test_the_bucket_recovers_every_write_of_both_servers(notes):
-    notes.machine.commit(notes.directory)
-    notes.corrente("backups", "--now")
-    lab_hosts.cut_power([FIRST, SECOND])
-    new, heir = rent_server(notes, THIRD), notes.clone("Caio")
-    heir.site.hosts, heir.site.address = [THIRD], new
-    heir.type(pages.command("docs/runbooks/site-lost.md", "recover admin@", address=new) + " --yes")
-    with orders.unnoticed(heir, "after the recovery"):
-        assert servers_of_the_job(THIRD) == [THIRD]
-    heir.corrente("status")

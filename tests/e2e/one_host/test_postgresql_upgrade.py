@@ -8,7 +8,7 @@ from postgresql_versions import NEW, OLD, add_next_version
 
 from harness import app_images, pages
 
-pytestmark = [pytest.mark.long, pytest.mark.rare]
+pytestmark = pytest.mark.long
 
 GUIDE = "docs/guides/upgrade-postgresql.md"
 DRY_RUN = pages.command(GUIDE, "postgresql_upgrade_to")

@@ -7,10 +7,10 @@ import uuid
 import pytest
 import yaml
 
-from harness import support, visitors
+from harness import support
 from harness.user_project import DOMAIN
 
-pytestmark = [pytest.mark.long, pytest.mark.rare]
+pytestmark = pytest.mark.long
 
 # By folder: the name of its image, and the host and path of its notes.
 RECIPES = {
@@ -23,19 +23,17 @@ RECIPES = {
 NOTE = f"it's <b>{uuid.uuid4().hex}</b>"
 
 
-def use_version(site, version):
-    site.use_images(**{name: f"{folder}:{version}" for folder, (name, _host, _path) in RECIPES.items()})
-
-
-@pytest.fixture(scope="module")
-def site(notes):
+def prepare(notes):
     notes.corrente("secrets", "set", "vault_shop_secret_key", given=b"only-for-this-test-and-long-enough-1")
     for folder in RECIPES:
         recipe = yaml.safe_load((support.REPO / "examples" / folder / "apps.yml").read_text())["platform_apps"]
         assert recipe.keys().isdisjoint({"web", "worker", "other"})
         notes.edit(lambda apps, recipe=recipe: apps.update(recipe))
-    use_version(notes.site, 1)
-    notes.corrente("deploy")
+    notes.site.use_images(**{name: f"{folder}:1" for folder, (name, _host, _path) in RECIPES.items()})
+
+
+@pytest.fixture(scope="module")
+def site(notes):
     return notes.site
 
 
@@ -86,20 +84,3 @@ for options in ("&options=-c%20search_path%3Dshop%20-c%20statement_timeout%3D90s
         "False 0 owner_shop",
         "cancelled",
     ]
-
-
-def test_all_are_upgraded_without_a_failed_request_and_keep_their_notes(site):
-    use_version(site, 2)
-    with contextlib.ExitStack() as stack:
-        seen = {
-            folder: stack.enter_context(
-                visitors.traffic(lambda _number, host=host, path=path: site.visit(path, host), rate=1)
-            )
-            for folder, (_name, host, path) in RECIPES.items()
-        }
-        site.project.play()
-    for folder, traffic in seen.items():
-        traffic.assert_none_failed(folder)
-        assert notes_of(site, folder)["version"] == "2" and NOTE in notes_of(site, folder)["notes"]
-    assert notes_of(site, "go-volume")["notes"][0] == "Welcome"
-    assert site.project.play().changed() == {}

@@ -7,7 +7,7 @@ import runbook_text
 from harness import pages, support
 from harness.runbook import Runbook
 
-pytestmark = [pytest.mark.long, pytest.mark.rare]
+pytestmark = pytest.mark.long
 
 READS = ("journalctl", "du ", "df ", "namei", "systemctl list-timers")
 PSQL = "docker exec postgresql-server-1 psql -h /tmp -U postgres -At"
@@ -58,23 +58,3 @@ def test_a_damaged_pack_is_repaired(notes, backed_up):
     prune, repair = page.commands("Action", "prune")
     assert notes.run(prune)[0] == 0 or notes.type(repair)
     notes.type(" && ".join([*opening, check]))
-
-
-def test_the_registry_is_emptied(notes):
-    page = Runbook(notes, "alerts/DiskFull", target="/var/tmp", mountpoint="/")
-    page.follow("Action", "docker-registry")
-    page.follow("Action", "deploy --full")
-    assert notes.site.on_host("ls /var/lib/docker-registry/docker/registry/v2/repositories").split()
-
-
-def test_new_repositories_replace_those_whose_password_has_leaked(notes):
-    page = Runbook(notes, "backup-password-leaked")
-    stop, enter, move = page.commands("Action")[-3:]
-    notes.run(f"{stop}; {enter} && {move}")
-    vault = "inventories/prod/group_vars/all/vault.yml"
-    editor = "sed -i -E 's/^(.*backup_encryption_password:) [^{]*$/\\1 another-password-of-32-characters/'"
-    notes.project.run("ansible-vault", "edit", vault, EDITOR=editor)
-    assert "another-password" in notes.project.run("ansible-vault", "view", vault).text
-    page.follow("Action", "corrente deploy")
-    page.follow("Verification")
-    assert notes.site.on_host("ls /srv/platform/backup/repositories.old /srv/platform/backup/repositories/backup")

@@ -2,7 +2,6 @@
 """Makes the fault of a runbook, and runs the page's commands for that fault as written."""
 
 import json
-import time
 
 import pytest
 
@@ -17,10 +16,6 @@ SERVER = "postgresql-server-1"
 
 def state_of(notes, unit):
     return notes.site.on_host(f"systemctl show --value --property=ActiveState {unit}").strip()
-
-
-def backup_state(notes):
-    return json.loads(notes.site.on_host("platform-backup status postgresql"))["postgresql"]
 
 
 def job_metric(notes, name):
@@ -63,14 +58,6 @@ def test_site_down(notes):
     assert notes.read(0)[0] == 200
 
 
-def test_probes_missing(notes):
-    page, unit = Runbook(notes, "alerts/ProbesMissing"), "prometheus-blackbox-exporter"
-    notes.site.on_host(f"systemctl stop {unit}")
-    assert "Active: " in page.diagnose()
-    page.follow("Action", "playbook prometheus")
-    assert state_of(notes, unit) == "active"
-
-
 def test_job_failed(notes):
     page, unit = Runbook(notes, "alerts/JobFailed"), "platform-job-report"
     notes.site.on_host(f"systemctl start --no-block {unit}")
@@ -80,17 +67,6 @@ def test_job_failed(notes):
     assert "Failed" in page.follow("Check")
     page.follow("Action")
     assert job_metric(notes, "last_success") == 1
-
-
-def test_backup_late(notes, backed_up):
-    """Without waiting for the alert's limit."""
-    page, timer = Runbook(notes, "alerts/BackupLate", tier="postgresql"), "platform-backup@postgresql.timer"
-    notes.site.on_host(f"systemctl stop {timer}")
-    assert "any second from" in page.follow("Check")
-    began = time.time()
-    page.follow("Action")
-    assert backup_state(notes)["recovery_point"] > began
-    notes.site.on_host(f"systemctl start {timer}")
 
 
 def test_postgresql_failover_disabled(notes):

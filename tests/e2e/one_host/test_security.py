@@ -7,7 +7,7 @@ import pytest
 
 from harness import pages, visitors
 
-pytestmark = [pytest.mark.long, pytest.mark.rare]
+pytestmark = pytest.mark.long
 
 REASON = "A container has the kernel, the resolver and the packages that it was given."
 LOG_IN = "import psycopg2; psycopg2.connect({url!r})"

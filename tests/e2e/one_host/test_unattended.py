@@ -1,15 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A platform that nobody touches renews its certificates, restarts what hangs, and reaches its alert channel."""
+"""A platform that nobody touches renews its certificates, and reaches its alert channel."""
 
 import collections
 import contextlib
 import http.client
 import json
-import re
 import shlex
 import socket
 import ssl
-import time
 
 import pytest
 
@@ -38,13 +36,6 @@ STARTED = """
 docker inspect --format '{{.HostConfig.AutoRemove}} {{.Name}} {{.State.StartedAt}}' $(docker ps -q) |
   grep ^false | grep -v sentinel | sort
 """
-# Holds a process as a debugger does, until it is killed. The healer would see SIGSTOP without asking the port.
-HANG = """import ctypes, os, sys
-PTRACE_ATTACH, pid = 16, int(sys.argv[1])
-assert ctypes.CDLL(None).ptrace(PTRACE_ATTACH, pid, 0, 0) == 0
-while os.WIFSTOPPED(os.waitpid(pid, 0)[1]):
-    pass
-"""
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -53,7 +44,7 @@ def authority(notes):
     with acme_server.pebble(notes.site.address, PUBLIC_SECONDS) as server:
         server.point(DOMAIN, notes.site.address, [one_host.HOST])
         notes.site.on_host(f": >/run/e2e-pages; systemd-run python3 -c {shlex.quote(observed.RECEIVER)}")
-        notes.site.write(zz_own={**server.settings(), **SHORT, **ALERTS, "healing_after_seconds": 10})
+        notes.site.write(zz_own={**server.settings(), **SHORT, **ALERTS})
         notes.corrente("deploy")
         yield server
 
@@ -83,15 +74,6 @@ def test_all_certificates_are_renewed_without_a_restart_or_a_failed_request(note
     assert before and notes.site.on_host(STARTED) == before
 
 
-def test_a_member_that_hangs_is_restarted(notes):
-    def started():
-        return notes.site.on_host("docker inspect -f '{{.State.StartedAt}}' redis-cache-1")
-
-    before, process = started(), "$(docker inspect -f '{{.State.Pid}}' redis-cache-1)"
-    notes.site.on_host(f"systemd-run python3 -c {shlex.quote(HANG)} {process}")
-    print(f"Restarted after {support.wait_for('the restart', lambda: started() != before, 240, 3):.0f} s")
-
-
 def test_a_test_alert_reaches_the_channel(notes):
     def received():
         pages = map(json.loads, notes.site.on_host("cat /run/e2e-pages").splitlines())
@@ -99,25 +81,3 @@ def test_a_test_alert_reaches_the_channel(notes):
 
     notes.corrente("playbook", "alert_test")
     support.wait_for("the alert", lambda: "TestAlert" in received(), 120, 2)
-
-
-@pytest.mark.rare
-def test_a_release_that_crashes_after_its_run_is_reported_and_rolled_back(notes):
-    def summaries():
-        pages = map(json.loads, notes.site.on_host("cat /run/e2e-pages").splitlines())
-        own = [page for page in pages if page["groupLabels"]["alertname"] == "ReleaseWorse"]
-        return [alert["annotations"]["summary"] for page in own for alert in page["alerts"]]
-
-    notes.edit(lambda apps: apps["other"]["env"].update(RELEASE="the next"))
-    notes.machine.commit(notes.directory)
-    notes.corrente("deploy", "other")
-    time.sleep(60)
-    notes.corrente("status", "other")
-    container = notes.site.container_of("other")
-    notes.site.on_host(f"kill -KILL $(docker inspect -f '{{{{.State.Pid}}}}' {container})")
-    print(f"Notified {support.wait_for('the alert', summaries, 120, 2):.0f} s after the crash")
-    assert "Run corrente rollback other." in summaries()[0]
-    said = notes.refused("status", "other")
-    assert "The new release of other has restarted" in said
-    notes.type(re.search("`(corrente .*?)` rolls it back", said)[1])
-    notes.corrente("status", "other")

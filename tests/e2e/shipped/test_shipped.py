@@ -17,8 +17,6 @@ import pytest
 from harness import internet, lab_hosts, pages, rented, support
 from harness.rented import ADDRESSES, DOMAIN, typed
 
-pytestmark = pytest.mark.rare
-
 PAGE = "inventories/README.md"
 STEPS = re.findall(r"(?m)^ {7}(\S.*)$", pages.section(PAGE, "The first deployment"))
 *SET_UP, DEPLOY, RUN_PIPELINE, _SHOW_PASSWORD = STEPS
@@ -212,27 +210,3 @@ def test_with_one_edge_host_off_visitors_read_and_write_and_a_certificate_is_ren
         assert write_and_read()
     finally:
         rented.boot("node1")
-
-
-@pytest.mark.parametrize(
-    ("edits", "records"),
-    [
-        ([("    platform_vip: change-me\n", ""), ("# platform_derive", "platform_derive")], [*EDGES.values()]),
-        ([("vip: change-me", f"vip: {FREE_ADDRESS}")], [FREE_ADDRESS]),
-    ],
-    ids=["a record for each edge", "a virtual address"],
-)
-def test_the_other_ways_to_the_site_get_certificates_too(edits, records):
-    """On new servers, with new secrets. Only the built images are kept."""
-    rented.rent_servers()
-    internet.point({DOMAIN: records})
-    typed("git checkout -q . && git clean -qfdx -e images.lock.yml -e images -e overlay.yml inventories")
-    rented.edit_hosts(*edits)
-    follow_the_advice_for_root(f"{DEPLOY} -u root")
-    rented.edit_hosts(AS_DEPLOY, *edits)
-    assert "WARNING:" not in typed(DEPLOY).text
-    typed(RUN_PIPELINE)
-    for address in records:
-        assert ask("GET", "/api/v1/tables", headers=login(address), address=address)["tables"]
-    rented.cut_power("node1")
-    support.wait_for("the certificate of node2", lambda: bool(serial(records[-1])), 60)

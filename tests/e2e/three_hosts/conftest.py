@@ -1,16 +1,23 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The files share inventories/prod on three hosts. The tests of a file go on from each other."""
+"""The files of one part in tests/parts.yml share inventories/prod on three hosts, and go on from each other."""
+
+import pathlib
 
 import pytest
 
-from harness import known_state
+from harness import known_state, parts
 
 
-@pytest.fixture(scope="session")
-def hosts():
-    yield from known_state.DEMO.for_session()
+def pytest_generate_tests(metafunc):
+    parts.give_part(metafunc, "platform")
 
 
-@pytest.fixture(scope="module", autouse=True)
-def platform(request, hosts):
-    yield from known_state.DEMO.for_file(request)
+@pytest.hookimpl(trylast=True)
+def pytest_collection_modifyitems(items):
+    parts.put_in_order(items, pathlib.Path(__file__).parent)
+
+
+@pytest.fixture(scope="session", autouse=True)
+def platform(request):
+    with known_state.for_tests({mark.name for item in parts.tests_of(request) for mark in item.iter_markers()}):
+        yield

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The owner's platform from AWX's jobs, in the built execution environment, and from the laptop in between."""
 
+import json
 import re
 import shutil
 
@@ -10,14 +11,13 @@ from awx_jobs import Awx, Container
 from plays import write_files
 from projects import Machine
 
-from harness import demo, lab_images, leaks, load, pages, prod_copy, rollouts, support
+from harness import demo, lab_images, leaks, load, pages, prod_copy, rollouts, stores, support
 
 pytestmark = pytest.mark.long
 
 PROD = "inventories/prod"
 KEY = support.REPO / ".lab/ssh/id_ed25519"
 USER = "operator"
-QUICK = {"platform_canary_seconds": 10, "rollout_gate_healthy_time": 3, "rollout_gate_interval": 1}
 TRUSTED = demo.DEMO.access_folder / ".known_hosts"
 
 
@@ -32,11 +32,12 @@ def laptop(platform, tmp_path_factory):
     login["ANSIBLE_SSH_COMMON_ARGS"] = f"-o UserKnownHostsFile={TRUSTED} -o IdentitiesOnly=yes"
     home = tmp_path_factory.mktemp("owner")
     machine = Machine(home, home / "project/.ansible/collections", {**login, **demo.DEMO.environment()})
+    demo.shorten_waits()
     machine.source().rename(home / "project")
     shutil.copytree(demo.DEMO.inventory, machine.project / PROD, dirs_exist_ok=True)
     overlay = yaml.safe_load((machine.project / PROD / prod_copy.OVERLAY).read_text())
     settings = {name: value for name, value in overlay.items() if not name.startswith("ansible_")}
-    write_files(machine.project / PROD, {prod_copy.OVERLAY: settings | QUICK})
+    write_files(machine.project / PROD, {prod_copy.OVERLAY: settings})
     return machine
 
 
@@ -108,6 +109,9 @@ def test_the_daily_jobs_succeed_with_the_defaults_of_their_surveys(awx):
     launch(awx, "backup")
     launch(awx, "restore_drill")
     assert "mongodb" in awx.artifacts["platform_report"]["files"]["restore-drill/latest.md"].lower()
+    drill = json.loads(support.ssh(stores.keeper(), "ls /srv/platform/backup/reports/*.json | tail -n 1 | xargs cat"))
+    assert (set(drill["systems"]), drill["wrong"]) == (stores.backed_up(), [])
+    assert drill["systems"]["minio"]["tables"] > 0 and "graph" in drill["systems"]["mongodb"]["phases"]
     launch(awx, "status")
     assert awx.artifacts["platform_status"]["ok"]
 

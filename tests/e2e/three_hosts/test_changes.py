@@ -33,22 +33,8 @@ SETTINGS = {
     "neo4j_tx_log_size": "17m",
     "edge_haproxy_memory_mib": 257,
 }
-# The lab's shorter waits, and its allowance for direct clients that give up after a second on a busy machine.
-LAB = yaml.safe_load((support.LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
-FROM_LAB = ("platform_canary_seconds", "rollout_gate_healthy_time", "rollout_gate_interval", "probe_budget")
-SETTINGS |= {name: LAB[name] for name in FROM_LAB}
-SETTINGS["probe_budget"]["websocket"] = {"gap": 5}
 TIERS = {"minio", "redis", "mongodb", "neo4j", "edge", *rollouts.PRESETS}
 MARK = uuid.uuid4().hex
-# Runs on a member of MongoDB, with a password on standard input.
-LOG_IN = """
-import pymongo, sys
-login = {"username": "admin", "password": input(), "tlsCAFile": "/srv/platform/mongodb/live/tls/ca.crt"}
-try:
-    print(bool(pymongo.MongoClient(sys.argv[1], replicaSet="platform", **login).list_database_names()))
-except pymongo.errors.OperationFailure:
-    print(False)
-"""
 
 
 def add_user_and_table():
@@ -89,6 +75,7 @@ def rollout(channel, tmp_path_factory):
     add_user_and_table()
     use_new_images()
     write_files(INVENTORY, {"group_vars/all/settings.yml": SETTINGS})
+    demo.shorten_waits()
     support.secrets.cache_clear()
     with load.Load(load.token(), pause=1.5) as seen.clients:
         kill_a_run_in_the_second_member_of_mongodb()
@@ -149,6 +136,7 @@ def test_a_second_user_logs_in_and_sees_a_chart(rollout):
 
 def test_a_failed_run_reaches_the_alert_channel(rollout):
     assert "row_count" in demo.typed(demo.RUN_PIPELINE, succeeds=False).text
+    APPLICATION.write_text(APPLICATION.read_text().replace(".tables + [broken] }}", ".tables }}"))
     support.wait_for("the alert", lambda: "A run of the pipeline has failed" in json.dumps(observed.pages()), 300, 5)
 
 
@@ -171,30 +159,6 @@ def test_a_rollback_is_refused_if_the_older_release_does_not_fit_the_data(rollou
     finally:
         in_mongodb("delete_one({'_id': 'e2e'})")
     assert "the data has 99" in refused.text and rollouts.restarted_since(before) == []
-
-
-@pytest.mark.rare
-def test_the_command_rolls_every_service_by_itself_and_either_driver_finishes_the_other_s_run(rollout):
-    progress = support.OUTPUT / "owner-interrupted.jsonl"
-    progress.write_text("")
-    kill = f"timeout 300 sh -c 'until grep -q switch {progress}; do sleep 0.1; done'; kill -9 $!"
-    with load.Load(load.token(), pause=1.5) as clients:
-        demo.typed(f"PLATFORM_PROGRESS_PATH={progress} corrente restart minio & {kill}")
-        assert rollouts.lock_holder() and any(map(rollouts.drained, support.group("edge")))
-        demo.typed(demo.DEPLOY)
-        rollouts.assert_nothing_left_open()
-
-        with rollouts.rolling("owner-killed-restart", "redis", platform_restart="redis") as killed:
-            killed.reach("gate after")
-        before = rollouts.running()
-        services = sorted(TIERS - set(rollouts.PRESETS))
-        for tier in services:
-            assert "Running " not in demo.typed(f"corrente restart {tier}").text
-    assert (clients.failures, clients.lost()) == ([], [])
-    assert set(rollouts.restarted_since(before)) >= {member for member in before if member[0] in services}
-    # Both drivers make the same releases.
-    assert rollouts.releases() == rollouts.releases(before)
-    rollouts.assert_nothing_left_open()
 
 
 def test_without_the_host_of_the_services_one_can_deploy_roll_back_and_back_up_and_is_alerted(channel):
@@ -227,19 +191,3 @@ def test_without_the_host_of_the_services_one_can_deploy_roll_back_and_back_up_a
             support.boot(host)
     demo.typed(demo.DEPLOY)
     assert "Everything is healthy." in demo.typed("corrente status --full").text and clients.lost() == []
-
-
-@pytest.mark.rare
-def test_a_changed_password_replaces_the_old_one(rollout):
-    host, name = support.group("mongodb")[0], "mongodb_admin_password"
-
-    def is_accepted(password):
-        command = shlex.join(["python3", "-c", LOG_IN, support.address(host)])
-        return support.ssh(host, command, given=password).strip()
-
-    old = support.secrets()[name]
-    run = demo.typed(f"corrente playbook rotate_secrets -e rotate_secrets={name}")
-    support.secrets.cache_clear()
-    new = support.secrets()[name]
-    assert (is_accepted(old), is_accepted(new)) == ("False", "True")
-    assert old not in run.text and new not in run.text

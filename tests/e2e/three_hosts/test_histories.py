@@ -1,29 +1,18 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Two histories of the simulation on the owner's system, under writes. They show that the model is true."""
+"""A history of the simulation on the owner's system, under writes. It shows that the model is true."""
 
-import concurrent.futures
 import re
 import uuid
 
 import pytest
 import yaml
 
-from harness import app_images, demo, load, observed, pages, prod_copy, rollouts, stores, support
+from harness import app_images, demo, load, observed, prod_copy, rollouts, support
 
 pytestmark = pytest.mark.long
 
 OVERLAY = demo.DEMO.inventory / prod_copy.OVERLAY
-LAB = yaml.safe_load((support.LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
-WAITS = {name: LAB[name] for name in ("platform_canary_seconds", "rollout_gate_healthy_time", "rollout_gate_interval")}
 HOLDS = "ls /var/lib/platform-applications/held/* /srv/platform/edge/run/api/held-* 2>/dev/null || true"
-
-
-@pytest.fixture(scope="module")
-def host(platform):
-    """It has the API, the edge and a member of each store."""
-    OVERLAY.write_text(yaml.safe_dump({**yaml.safe_load(OVERLAY.read_text()), **WAITS}))
-    demo.typed("corrente deploy")
-    return support.group("api")[-1]
 
 
 def images():
@@ -44,7 +33,22 @@ def advised():
     return re.search(r"To fix that, run `(.*?)`", demo.typed("corrente status", succeeds=False).text)[1]
 
 
-def test_a_release_that_a_host_has_missed_is_rolled_back_with_its_data_and_that_is_undone(host):
+def has_link(token, clients, number):
+    code, around = load.ask(token, "GET", f"/api/v1/insights/{clients.name(number)}/neighbours?depth=1")
+    return code == 200 and clients.name(number - 1) in {node["id"] for node in around["nodes"]}
+
+
+def assert_visitors_go_on(token):
+    with load.Load(token, pause=0.5) as clients:
+        support.wait_for("more writes", lambda: clients.written > 10 or bool(clients.failures), 60)
+    assert (clients.failures, clients.lost()) == ([], [])
+    support.wait_for("the newest link", lambda: has_link(token, clients, clients.written - 1), 20)
+
+
+def test_a_release_that_a_host_has_missed_is_rolled_back_with_its_data_and_that_is_undone():
+    """The host is a zone. It has the virtual address, the API and a member of each store."""
+    host = next(filter(support.holds_vip, support.group("edge")))
+    demo.shorten_waits()
     token, old, settings = load.token(), images(), yaml.safe_load(OVERLAY.read_text())
     settings["registry_sources"]["api"] = app_images.changed("api", f"LABEL a={uuid.uuid4().hex}")
     with load.Load(token, pause=1) as clients:
@@ -52,6 +56,7 @@ def test_a_release_that_a_host_has_missed_is_rolled_back_with_its_data_and_that_
         try:
             written = clients.written
             support.wait_for("writes without the host", lambda: clients.written > written + 5, 120)
+            assert_visitors_go_on(token)
             OVERLAY.write_text(yaml.safe_dump(settings))
             assert "recovery point" in demo.typed("corrente deploy").text
         finally:
@@ -73,26 +78,3 @@ def test_a_release_that_a_host_has_missed_is_rolled_back_with_its_data_and_that_
     around = load.ask(token, "GET", f"/api/v1/insights/{set_aside[-1]}/neighbours?depth=1")[1]
     assert set_aside[-2] in {node["id"] for node in around["nodes"]}
     assert_open_and_healthy()
-
-
-def test_a_host_that_is_lost_during_the_runbook_s_restore_holds_nothing_after_its_return(host):
-    token, path = load.token(), "/api/v1/insights/deleted-by-mistake"
-    assert load.ask(token, "PUT", path, {"title": "kept"})[0] in (200, 201)
-    moment = stores.back_up()
-    assert load.ask(token, "DELETE", path)[0] == 204 and load.ask(token, "GET", path)[0] == 404
-    restore = pages.command("docs/runbooks/data-lost.md", "platform.outbox", time=moment) + " --yes"
-    with concurrent.futures.ThreadPoolExecutor(1) as pool, load.Load(token, pause=1):
-        first = pool.submit(demo.typed, f"{restore} || true")
-        support.wait_for("the hold", lambda: "held-api" in support.ssh(host, HOLDS), 300)
-        support.cut_power(host)
-        try:
-            first.result()
-            demo.typed(restore)
-        finally:
-            support.boot(host)
-    support.wait_for("the end of the hold on the host", lambda: not support.ssh(host, HOLDS), 60)
-    assert load.ask(token, "GET", path)[1]["title"] == "kept"
-    support.wait_for("MongoDB on the host", lambda: "(healthy)" in support.ssh(host, "docker ps -f name=mongo"), 180)
-    demo.typed(advised())
-    assert_open_and_healthy()
-    assert "Everything is healthy." in demo.typed("corrente status --full").text

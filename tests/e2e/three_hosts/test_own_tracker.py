@@ -10,7 +10,7 @@ from own_applications import TRACKER
 
 from harness import demo, observed, own_site, support, visitors
 
-pytestmark = [pytest.mark.long, pytest.mark.rare]
+pytestmark = pytest.mark.long
 
 
 def beats():

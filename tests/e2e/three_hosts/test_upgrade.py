@@ -1,43 +1,13 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """inventories/prod of the last release is upgraded under writes, without an edit."""
 
-import shutil
-
 import pytest
 
-from harness import demo, lab_hosts, load, prod_copy, released, rollouts, support
+from harness import load, rollouts, support
 
-pytestmark = pytest.mark.long
+pytestmark = [pytest.mark.long, pytest.mark.last_release]
 
-PROD = prod_copy.ProdCopy(support.REPO / ".lab/e2e-last", {"last1": 216, "last2": 217, "last3": 218}, vip=215)
 STORES = ("minio", "mongodb", "neo4j", "redis")
-
-
-def install():
-    checkout = released.check_out(released.LAST)
-    PROD.create(demo.WITHOUT_STORES)
-    overlay = (PROD.inventory / prod_copy.OVERLAY).read_text()
-    shutil.rmtree(PROD.inventory / "group_vars")
-    shutil.copytree(checkout / "inventories/prod/group_vars", PROD.inventory / "group_vars")
-    (PROD.inventory / prod_copy.OVERLAY).write_text(overlay)
-    where = {"checkout": checkout, "timeout": rollouts.ALL_TIERS}
-    support.succeed("last-released", **where)
-    support.succeed("last-released-pipeline", playbook="playbooks/run_pipeline.yml", **where)
-
-
-@pytest.fixture(autouse=True)
-def converged_lab(monkeypatch):
-    for name, value in PROD.environment().items():
-        monkeypatch.setenv(name, value)
-    lab_hosts.shut_down_shared()
-    PROD.remove()
-    try:
-        with support.using(PROD.inventory):
-            install()
-            yield
-    finally:
-        if not support.KEEP:
-            PROD.remove()
 
 
 def containers_of_stores():
