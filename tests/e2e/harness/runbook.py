@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Follows a runbook on the shared one-host platform."""
 
+import runbook_text
+
 from harness import pages
 
 VALUES = {"platform_name": "platform-prod", "name": "report"}
@@ -8,10 +10,13 @@ VALUES = {"platform_name": "platform-prod", "name": "report"}
 
 class Runbook:
     def __init__(self, notes, name, **values):
+        """``name`` is a page, or PAGE#HEADING for one of its sections."""
+        name, _hash, self.heading = name.partition("#")
         self.notes, self.page, self.values = notes, f"docs/runbooks/{name}.md", {**VALUES, **values}
 
     def commands(self, section, having=""):
-        return pages.commands(pages.section(self.page, section), having, **self.values)
+        text = pages.section(self.page, self.heading or section)
+        return pages.commands(runbook_text.part(text, section) if self.heading else text, having, **self.values)
 
     def follow(self, section, having=""):
         """All have to succeed. Returns their output."""
