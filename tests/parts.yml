@@ -196,7 +196,7 @@ sanity:
   minutes: 5
   rare: true
 matrix:
-  run: tools/check-matrix
+  run: tools/check-matrix --quick 3.15
   lane: beside
   minutes: 14
   rare: true

@@ -102,3 +102,5 @@ bugfixes:
     backed up.
   - >-
     ``remove --delete-data`` deleted your own files in ``/etc/platform-*`` and ``/usr/local``.
+  - >-
+    A shorter ``tls_leaf_days`` or ``tls_reserve_days`` restarted all members of Neo4j at once.
