@@ -34,14 +34,14 @@ applications:
   minutes: 10
   paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
           "plugins/*/_edge", "plugins/*/_host", programs/copies, cli/corrente/compose, "plugins/*/_release",
-          docs/guides/previews.md, "plugins/*/_project"]
+          docs/guides/test-a-release.md, "plugins/*/_project"]
 incidents:
   run: >-
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
     tests/e2e/one_host/test_healing.py tests/e2e/one_host/test_boot.py tests/e2e/one_host/test_off_site_backups.py
   lane: one-host
   minutes: 14
-  paths: [docs/runbooks, docs/guides/run-a-database.md, playbooks, roles/app, roles/backup, programs/copies,
+  paths: [docs/runbooks, docs/guides/deploy-an-application.md, playbooks, roles/app, roles/backup, programs/copies,
           programs/ops, "plugins/*/_copies", examples/mariadb, programs/backup, cli/corrente/commands/secrets.py,
           cli/corrente/commands/recover.py, docs/guides/off-site-backups.md, roles/healing, programs/watch]
 
@@ -160,7 +160,7 @@ move:
   minutes: 16
   rare: true
   paths: [roles/move, programs/move, cli/corrente/commands/move.py, cli/corrente/new_servers.py,
-          docs/guides/move-to-another-server.md]
+          docs/guides/add-or-remove-a-host.md]
 upkeep:
   run: >-
     pytest tests/e2e/one_host/test_health.py tests/e2e/one_host/test_repairs.py tests/e2e/one_host/test_security.py
@@ -239,7 +239,7 @@ own-application:
   lane: alone
   minutes: 26
   rare: true
-  paths: [docs/guides/replace-the-example.md, tests/e2e/apps/images/own]
+  paths: [docs/reference/presets.md, tests/e2e/apps/images/own]
 cluster:
   run: pytest tests/e2e/kubernetes
   lane: alone

@@ -138,7 +138,7 @@ def test_a_change_selects_the_parts_that_it_touches(root):
     ("file", "expected"),
     [
         ("docs/concepts.md", set()),
-        ("docs/guides/previews.md", {"applications"}),
+        ("docs/guides/test-a-release.md", {"applications"}),
         ("tests/e2e/one_host/test_team.py", {"commands"}),
         ("inventories/prod/hosts.yml", {"owner", "integration"}),
     ],

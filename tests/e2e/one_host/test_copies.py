@@ -13,7 +13,7 @@ from harness.user_project import DOMAIN
 pytestmark = [pytest.mark.long, pytest.mark.usefixtures("backed_up")]
 
 GUIDE, MAIL_PASSWORD, LOGIN = (
-    "docs/guides/previews.md",
+    "docs/guides/test-a-release.md",
     "the password of the real mail server",
     "a password for previews",
 )

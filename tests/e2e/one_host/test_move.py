@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""docs/guides/move-to-another-server.md, while clients keep the first server's address.
+"""docs/guides/add-or-remove-a-host.md, while clients keep the first server's address.
 
 The platform has MariaDB, a job for each minute, and a bucket. The new server admits only the user admin.
 """
@@ -19,7 +19,7 @@ from harness import bucket, one_host, orders, pages, support, user_project
 
 pytestmark = pytest.mark.long
 
-GUIDE, LOG = "docs/guides/move-to-another-server.md", support.OUTPUT / "move.log"
+GUIDE, LOG = "docs/guides/add-or-remove-a-host.md", support.OUTPUT / "move.log"
 FIRST, SECOND = one_host.HOST, next(iter(one_host.SPARE_HOSTS))
 
 

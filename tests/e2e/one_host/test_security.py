@@ -15,7 +15,7 @@ LOG_IN = "import psycopg2; psycopg2.connect({url!r})"
 
 def test_the_audit_has_no_failure_and_lynis_gives_80(notes):
     notes.site.write(audit={"host_audit_exceptions": [{"check": "lynis *-*", "reason": REASON}]})
-    notes.type(pages.command("docs/guides/harden-and-audit.md", "playbook audit"))
+    notes.type(pages.command("docs/guides/security.md", "playbook audit"))
     report = (notes.project.inventory() / ".platform/reports/audit.md").read_text()
     assert int(re.search(r"(?m)^\| node1 \| (\d+) \|$", report)[1]) >= 80, report
 

@@ -11,7 +11,7 @@ from harness import pages, recipes
 
 pytestmark = pytest.mark.long
 
-GUIDE, RUNBOOK = "docs/guides/run-a-database.md", "docs/runbooks/restore.md"
+GUIDE, RUNBOOK = "docs/guides/deploy-an-application.md", "docs/runbooks/restore.md"
 PASSWORD, TOKEN = recipes.PASSWORD, "token-of-production-8"
 ORDERS = "CREATE TABLE orders (id int PRIMARY KEY, item text); INSERT INTO orders VALUES (7, 'pão 🍞'), (8, 'old');"
 MISTAKE = "DELETE FROM orders WHERE id = 7; UPDATE orders SET item = 'new';"
