@@ -26,7 +26,9 @@ argument_specs:
       tls_leaf_days:
         type: float
         default: 90
-        description: Lifetime of a leaf certificate in days.
+        description:
+          - Lifetime of a leaf certificate in days.
+          - A shorter one takes effect at once, except for Neo4j, which keeps its certificate until that expires.
       tls_stagger_days:
         type: int
         default: 20
