@@ -15,7 +15,11 @@ import sys
 import tempfile
 import typing as t
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests" / "standins"))
+from ansible.plugins.loader import init_plugin_loader
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "tests/standins"), str(ROOT / "cli")]
+init_plugin_loader([str(ROOT / ".ansible/collections")])
 
 from inventories import Inventory  # noqa: E402
 
@@ -30,7 +34,7 @@ def grow(content: t.Any, count: int) -> None:
 
 def processor_seconds(count: int) -> float:
     with tempfile.TemporaryDirectory() as folder:
-        inventory = Inventory(pathlib.Path(folder), on_roles=False)
+        inventory = Inventory(pathlib.Path(folder))
         inventory.run("secrets").check_returncode()
         inventory.change("hosts.yml", lambda content: grow(content, count))
         before = os.times()

@@ -29,7 +29,7 @@ def test_ordinary_input_is_accepted(ordinary):
 def refused(tmp_path_factory):
     files = {
         "hosts.ini": "\ufeff# Staging\n" + as_ini(str),
-        "more.yml": "all:\n  hosts:\n    edge1: {ansible_host: 192.0.2.131\n",
+        "more.yml": "all:\n  hosts:\n    node1: {ansible_host: 192.0.2.11\n",
         "group_vars/scheduler.yml": {"scheduler_cron": "@daily"},
         "group_vars/minio.yml": {"minio_memory_limit": 2048},
         "group_vars/all/zz_case.yml": {

@@ -32,6 +32,8 @@ from applications import catalog_with
 from authority import Authority
 from templates import REPOSITORY, evaluate, inventory
 
+from inventories import LOCKED
+
 IMAGE = os.environ.get("EDGE_IMAGE", "")
 PREFIX = "edge-test"
 OPTIONS = ["--network=host"]
@@ -118,6 +120,8 @@ def release_files(apps: t.Mapping[str, t.Any] = APPS, **variables: t.Any) -> dic
     del catalog["minio"], catalog["redis"]
     given = {
         "__platform_catalog": catalog,
+        # This catalog lacks the preset frontend, so the edge would serve the files of that image.
+        "platform_images": {name: image for name, image in LOCKED.items() if name != "frontend"},
         "groups": inventory()[0],
         "hostvars": inventory()[1] | {host: {"platform_address": "127.0.0.1"} for host in ("a1", "a2")},
         "edge_api_members": {"a1": "127.0.0.1"},

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Copies of the released example inventories, and what validation says about them."""
+"""Copies of the example inventories, and what validation says about them."""
 
 from __future__ import annotations
 
@@ -13,43 +13,34 @@ import sys
 import typing as t
 
 import yaml
-from plays import REPOSITORY
+from owner_system import IMAGES, copy_with_answers, reference
+from plays import REPOSITORY, write_files
 
 PLAYBOOKS = pathlib.Path(sys.executable).with_name("ansible-playbook")
-# prod and staging of c6f5911d. Users have copies of them, with or without apps.yml, which must keep working.
-RELEASED = REPOSITORY / "tests/standins/released_inventories"
-SECOND_NEO4J = {"prod": "data6", "staging": "data4"}
+# With those of central logs and traces.
+LOCKED = IMAGES | {name: reference(name) for name in ("logsearch", "tracestore", "tracereceiver")}
 
 
-def hosts_on_roles(example: str) -> t.Any:
-    """Its hosts.yml without apps.yml. The presets then keep two members of Neo4j equal."""
-    hosts = yaml.safe_load((RELEASED / example / "hosts.yml").read_text(encoding="utf-8"))
-    hosts["all"]["children"]["neo4j"]["hosts"][SECOND_NEO4J[example]] = {}
-    del hosts["all"]["vars"]
-    return hosts
-
-
-def copy_example(example: str, path: pathlib.Path, on_roles: bool) -> None:
-    shutil.copytree(RELEASED / example, path, ignore=shutil.ignore_patterns("pki", "vault.yml"))
-    if on_roles:
-        (path / "group_vars/all/apps.yml").unlink()
-        (path / "hosts.yml").write_text(yaml.safe_dump(hosts_on_roles(example), sort_keys=False), encoding="utf-8")
+def copy_example(folder: pathlib.Path, example: str = "prod", hosts: str = "") -> pathlib.Path:
+    """Copy an inventory of the checkout, fill in its placeholders, and lock its images as a first run does."""
+    path = copy_with_answers(folder, example, hosts)
+    write_files(path, {"group_vars/all/images.yml": {"platform_images": LOCKED}})
+    return path
 
 
 class Inventory:
     """A copy of an example with a vault of its own, a key for the escrow, and an alert channel."""
 
-    def __init__(self, directory: pathlib.Path, example: str = "prod", on_roles: bool = True) -> None:
-        self.path = directory / example
-        copy_example(example, self.path, on_roles)
+    def __init__(self, directory: pathlib.Path, example: str = "prod") -> None:
+        self.path = copy_example(directory, example)
         (self.path / "group_vars/all/escrow.yml").write_text("backup_escrow_recipient: age1example\n", encoding="utf-8")
         mail = "platform_alert_smtp_host: smtp.example.org\nplatform_alert_email_to: [ops@example.org]\n"
         (self.path / "group_vars/all/alerts.yml").write_text(mail, encoding="utf-8")
         self.password = directory / "password"
         self.password.write_text("a password of thirty characters\n", encoding="utf-8")
 
-    def copy(self, directory: pathlib.Path, example: str = "prod", on_roles: bool = True) -> Inventory:
-        other = Inventory(directory, example, on_roles)
+    def copy(self, directory: pathlib.Path, example: str = "prod") -> Inventory:
+        other = Inventory(directory, example)
         shutil.copy(self.path / "group_vars/all/vault.yml", other.path / "group_vars/all/vault.yml")
         return other
 

@@ -1,18 +1,26 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Templates of roles, rendered with the example inventory as a run would render them."""
+"""Templates of roles, rendered with inventories/prod as a run would render them."""
 
 from __future__ import annotations
 
+import atexit
+import contextlib
 import functools
 import pathlib
+import shutil
 import tempfile
+import types
 import typing as t
+import unittest.mock
 
+from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar, trust_as_template
 from ansible.vars.manager import VariableManager
+from plays import write_files
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_variables
 from corrente import precompiled
 from inventories import copy_example
@@ -36,7 +44,6 @@ SECRETS = {
 # Roles whose variables another role has by a dependency.
 SHARED = {"applier": ["neo4j"], "prometheus_portal": ["prometheus"], "prometheus_grafana": ["prometheus"]}
 
-SWITCHES = ("platform_observability", "platform_security_profile")
 LOADER = DataLoader()
 precompiled.keep_templates(precompiled.Store(REPOSITORY))
 
@@ -45,19 +52,40 @@ Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]
 
 
 @functools.cache
+def example(hosts: str = "") -> Inventory:
+    """Read inventories/prod, with its placeholders filled in. ``hosts`` is another hosts.yml of inventories/."""
+    folder = tempfile.mkdtemp(prefix="example-")
+    # Its variables read files beside it.
+    atexit.register(shutil.rmtree, folder)
+    path = copy_example(pathlib.Path(folder), hosts=hosts)
+    write_files(path, {"group_vars/all/vault.yml": OF_ALL_HOSTS})
+    return inventory(path)
+
+
+def thirteen_hosts() -> Inventory:
+    """Read inventories/prod with thirteen-hosts.yml, for tests that need tiers on separate hosts."""
+    return example("thirteen-hosts.yml")
+
+
+@functools.cache
 def inventory(source: pathlib.Path | None = None) -> Inventory:
-    """Groups, and the variables of each host. By default those of the released prod, without apps.yml and SWITCHES."""
+    """Groups, and the variables of each host. By default those of inventories/prod."""
     if source is None:
-        with tempfile.TemporaryDirectory() as folder:
-            copy_example("prod", pathlib.Path(folder, "prod"), on_roles=True)
-            groups, hostvars = inventory(pathlib.Path(folder, "prod"))
-        plain = {}
-        for host, values in hostvars.items():
-            plain[host] = {name: value for name, value in values.items() if name not in SWITCHES} | OF_ALL_HOSTS
-        return groups, plain
+        return example()
     manager = InventoryManager(loader=LOADER, sources=[str(source)])
     variables = VariableManager(loader=LOADER, inventory=manager)
-    return manager.get_groups_dict(), {str(host): variables.get_vars(host=host) for host in manager.get_hosts()}
+    return manager.get_groups_dict(), {str(host): resolved(variables.get_vars(host=host)) for host in manager.get_hosts()}
+
+
+def resolved(variables: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Resolve a host's texts as hostvars does, since plugins read switches such as platform_presets from there."""
+    found, templar = dict(variables), Templar(loader=LOADER, variables=variables)
+    for name, value in variables.items():
+        if isinstance(value, str) and "{{" in value:
+            # A text may need the defaults of a role.
+            with contextlib.suppress(AnsibleError):
+                found[name] = templar.template(value)
+    return found
 
 
 def evaluate(role: str, text: str, of: Inventory | None = None, typed: bool = True, **changes: t.Any) -> t.Any:
@@ -78,8 +106,12 @@ def evaluate(role: str, text: str, of: Inventory | None = None, typed: bool = Tr
     values["hostvars"] = changes.get("hostvars", hostvars)
     if "groups" in changes:
         values["hostvars"] = {host: {**own, "groups": changes["groups"]} for host, own in values["hostvars"].items()}
-    values = typed_variables(values, map(str, roles), Templar(loader=LOADER)) if typed else values
-    return Templar(loader=LOADER, variables=values).template(trust_as_template(text), overrides={"trim_blocks": True})
+    # A run keeps the catalog with its inventory. Without one, each use of the catalog would build it again.
+    run = types.SimpleNamespace()
+    with unittest.mock.patch.object(load, "manager_of", lambda _variables: run):
+        values = typed_variables(values, map(str, roles), Templar(loader=LOADER)) if typed else values
+        templar = Templar(loader=LOADER, variables=values)
+        return templar.template(trust_as_template(text), overrides={"trim_blocks": True})
 
 
 def render(role: str, path: str, tree: str = "release", **changes: t.Any) -> str:

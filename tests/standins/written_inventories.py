@@ -15,12 +15,12 @@ from ansible.parsing.vault import VaultLib, VaultSecret
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from plays import write_files
+from owner_system import DOMAIN, answered
+from plays import REPOSITORY, write_files
 
-from inventories import RELEASED, Inventory, hosts_on_roles
+from inventories import Inventory
 
-STAGING = hosts_on_roles("staging")["all"]
-DOMAIN = yaml.safe_load((RELEASED / "staging/group_vars/all/main.yml").read_text())["platform_domain"]
+STAGING = yaml.safe_load(answered((REPOSITORY / "inventories/staging/hosts.yml").read_text()))["all"]
 OUTSIDERS = ["localhost ansible_connection=local", "bastion ansible_host=bastion.example.org"]
 BRACES = "Zq7{{uW2Kd9vBtRm4Lp}}Xse5"
 
@@ -40,7 +40,8 @@ def staging(folder: pathlib.Path, files: t.Mapping[str, t.Any], vault: str = "")
     inventory = Inventory(folder, "staging")
     if "hosts.ini" in files:
         (inventory.path / "hosts.yml").unlink()
-    names = yaml.safe_load((inventory.path / "group_vars/all/vault.yml.example").read_text())
+        write_files(inventory.path, {"group_vars/all/site.yml": STAGING["vars"]})
+    names = yaml.safe_load((REPOSITORY / "inventories/prod/group_vars/all/vault.yml.example").read_text())
     text = "".join(f"{name}: Q{secrets.token_hex(19)}\n" for name in names if not re.search(rf"^{name}:", vault, re.MULTILINE)) + vault
     secret: t.Any = VaultSecret(inventory.password.read_bytes().strip())  # type: ignore[no-untyped-call]
     templates.LOADER.set_vault_secrets([("platform", secret)])

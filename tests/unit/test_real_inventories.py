@@ -34,12 +34,12 @@ def service(rendered, role, name=None, **changes):
 
 
 def test_hosts_named_by_address_have_a_registry(ordinary):
-    assert templates.evaluate("platform", "{{ platform_registry }}", of=templates.inventory(ordinary.path)) == "192.0.2.161:5000"
+    assert templates.evaluate("platform", "{{ platform_registry }}", of=templates.inventory(ordinary.path)) == "192.0.2.13:5000"
 
 
 def test_hosts_in_no_tier_are_in_no_firewall(rendered):
-    rules = rendered("host", "etc/nftables.d/platform.nft", "files", inventory_hostname="192.0.2.161")
-    assert "192.0.2.131" in rules and "localhost" not in rules and "bastion" not in rules and "127.0.0.1" not in rules
+    rules = rendered("host", "etc/nftables.d/platform.nft", "files", inventory_hostname="192.0.2.13")
+    assert "192.0.2.11" in rules and "localhost" not in rules and "bastion" not in rules and "127.0.0.1" not in rules
 
 
 def test_sizes_arrive_as_each_program_spells_them(rendered):

@@ -34,6 +34,7 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
     Mail.received.clear()
     with served(Hook) as hook, served(Mail) as mail:
         channels = {
+            "platform_alert_routing": False,
             "platform_alert_webhook_url": f"http://127.0.0.1:{hook}/secret-word",
             "platform_alert_smtp_host": "127.0.0.1",
             "platform_domain": "data.example.org",
@@ -73,7 +74,8 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
 
 
 def test_where_nobody_is_named_alertmanager_tells_nobody(tmp_path: pathlib.Path) -> None:
-    (tmp_path / "alertmanager.yml").write_text(render("prometheus", "etc/prometheus/platform/alertmanager.yml", "files"), encoding="utf-8")
+    text = render("prometheus", "etc/prometheus/platform/alertmanager.yml", "files", platform_alert_routing=False)
+    (tmp_path / "alertmanager.yml").write_text(text, encoding="utf-8")
     (port,) = free_ports(1)
     files = [f"--config.file={tmp_path}/alertmanager.yml", f"--storage.path={tmp_path}/data", "--cluster.listen-address="]
     address = f"http://127.0.0.1:{port}"

@@ -19,7 +19,6 @@ from authority import Authority
 from edge_servers import wait_for
 from people import started
 from plays import HERE, own_sequence, run_playbook, sequence, write_files
-from templates import render
 
 from ansible_collections.novacorrente.platform.plugins.filter.htpasswd_entry import htpasswd_entry
 
@@ -190,7 +189,7 @@ def test_what_runs_passes_the_gate_and_raises_an_alert_until_it_is_fixed(tmp_pat
     install(tmp_path, registry.pinned("vulnerable"))
     code, shown = play(tmp_path, registry, GATE, [registry.pinned("vulnerable")])
     assert code == 0, shown
-    write_files(tmp_path, {"alertmanager.yml": render("prometheus", "etc/prometheus/platform/alertmanager.yml", "files")})
+    write_files(tmp_path, {"alertmanager.yml": {"route": {"receiver": "nobody"}, "receivers": [{"name": "nobody"}]}})
     address = f"127.0.0.1:{ports.free_ports(1)[0]}"
     options = [f"--config.file={tmp_path}/alertmanager.yml", f"--storage.path={tmp_path}/data", "--cluster.listen-address=", f"--web.listen-address={address}"]
     with started(["prometheus-alertmanager", *options], f"http://{address}", tmp_path / "log"):

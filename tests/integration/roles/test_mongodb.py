@@ -21,7 +21,7 @@ def test_the_server_takes_the_configuration(tmp_path: pathlib.Path, changes: dic
     member.keyfile.write_text(render("secrets/keyfile"))
     text = render("config/mongod.conf", **changes)
     files = {"/run/secrets/keyfile": member.keyfile, "/live/tls/private/mongod.pem": member.pem, "/live/tls/ca.crt": authority.file}
-    for there, here in {"192.0.2.31": "127.0.0.1", "27017": member.port, "/data/db": tmp_path / "db", **files}.items():
+    for there, here in {"192.0.2.11": "127.0.0.1", "27017": member.port, "/data/db": tmp_path / "db", **files}.items():
         text = text.replace(there, str(here))
     member.config.write_text(text)
     wanted = {"enableLocalhostAuthBypass": False, "shutdownTimeoutMillisForSignaledShutdown": 5000, **changes.get("mongodb_parameters", {})}

@@ -9,7 +9,7 @@ import uuid
 import pytest
 from edge_servers import docker, wait_for
 from staff import PEOPLE
-from templates import inventory, render
+from templates import render, thirteen_hosts
 
 IMAGE = os.environ.get("HOST_IMAGE", "")
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not IMAGE, reason="needs Docker, and an image in HOST_IMAGE")]
@@ -39,7 +39,7 @@ def reached(tmp_path_factory):
     name, folder = f"people-test-{uuid.uuid4().hex[:8]}", tmp_path_factory.mktemp("people")
     options = ["--detach", "--init", f"--network={name}", "--cap-add=NET_ADMIN", "--entrypoint=python3"]
     options += [f"--volume={folder}:/rules:ro", "--sysctl=net.ipv6.conf.lo.disable_ipv6=0"]
-    groups, hostvars = inventory()
+    groups, hostvars = thirteen_hosts()
     hosts = {"own": "app3", "other": groups["redis"][0]}
     with contextlib.ExitStack() as stack:
         docker("network", "create", "--internal", name)
@@ -54,7 +54,7 @@ def reached(tmp_path_factory):
             hostvars = {**hostvars, host: {**hostvars[host], "ansible_host": address}}
         here = {"groups": groups, "inventory_hostname": "app3", "hostvars": hostvars, "host_people": {"uids": UIDS}}
         variables = {**hostvars["app3"], **here, "platform_people": PEOPLE}
-        rules = render("host", "etc/nftables.d/platform.nft", "files", **variables)
+        rules = render("host", "etc/nftables.d/platform.nft", "files", of=thirteen_hosts(), **variables)
         (folder / "platform.nft").write_text(rules)
         docker("exec", made["own"], "nft", "-f", "/rules/platform.nft")
 

@@ -17,7 +17,7 @@ pytestmark = [
     pytest.mark.skipif(os.geteuid() != 0 or not all(map(shutil.which, ("ip", "nft", "iptables"))), reason="needs root, iproute2, nftables and iptables"),
 ]
 
-OWN, VIRTUAL = "192.0.2.11", "192.0.2.10"
+OWN, VIRTUAL = "192.0.2.11", "192.0.2.14"
 # Each container has a network of its own, as Compose makes them.
 CONTAINERS = {"edge": "198.19.1.2", "api": "198.19.2.2", "stranger": "198.19.3.2"}
 # Address and port on the host, and the container and port behind them.
@@ -131,8 +131,8 @@ def host() -> t.Iterator[Host]:
 def test_tiers_on_one_host_reach_each_other_and_nothing_else_opens(host: Host) -> None:
     tiers = ["edge", "api", "worker", "minio", "redis"]
     _groups, hostvars = inventory()
-    here = {"groups": {"all": ["edge1"], **{tier: ["edge1"] for tier in tiers}}, "group_names": tiers, "inventory_hostname": "edge1"}
-    rules = render("host", "etc/nftables.d/platform.nft", "files", **{**hostvars["edge1"], **here})
+    here = {"groups": {"all": ["node1"], **{tier: ["node1"] for tier in tiers}}, "group_names": tiers, "inventory_hostname": "node1"}
+    rules = render("host", "etc/nftables.d/platform.nft", "files", **{**hostvars["node1"], **here})
     host.run("host", "nft", "-f", "-", given=rules)
     wanted = {
         # HAProxy asks the API and MinIO, the API asks for S3 at the virtual address, which its own host holds.

@@ -35,11 +35,11 @@ def test_another_layout_is_refused_even_by_force(nodes, drives, new_nodes, new_d
     new = release(new_nodes, minio_drives=new_drives, minio_cpu_limit=0.5)
     reasons = [change.full for change in describe_tree(release(nodes, minio_drives=drives), new)]
     catalog = {"minio": complete(yaml.safe_load((REPOSITORY / "roles/minio/meta/tier.yml").read_bytes()))}
-    members = {"minio": {"data1": {"state": "changed", "current": "a", "release": "b", "reasons": reasons}}}
+    members = {"minio": {"node1": {"state": "changed", "current": "a", "release": "b", "reasons": reasons}}}
     found = plan(catalog, members, {"minio": {"verdict": "pass", "margin": 0}}, {}, {}, "forced")
     assert ["minio_grow.yml" in text for text in found["refused"]] == [True] * is_refused
 
 
 def test_one_node_with_several_drives_keeps_its_command():
     (compose,) = release(1, minio_drives=["/a", "/b", "/c", "/d"])
-    assert yaml.safe_load(compose.content)["services"]["minio"]["command"][-1] == "https://192.0.2.31:9000/data4"
+    assert yaml.safe_load(compose.content)["services"]["minio"]["command"][-1] == "https://192.0.2.11:9000/data4"

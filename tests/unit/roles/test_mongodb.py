@@ -57,9 +57,9 @@ def test_the_members_are_the_hosts_of_the_group_with_their_zones() -> None:
     members = variables(mongodb_hidden=True, mongodb_delay=3600, mongodb_votes=0, mongodb_oplog_mb=9000).template(trust_as_template("{{ mongodb_members }}"))
     plain = {"priority": 1.0, "votes": 1, "hidden": False, "delay": 0, "oplog_mb": variables().template(trust_as_template("{{ mongodb_oplog_mb }}"))}
     assert members == [
-        {"host": "192.0.2.31:27017", **plain, "tags": {"zone": "a"}},
-        {"host": "192.0.2.32:27017", **plain, "tags": {"zone": "b"}},
-        {"host": "192.0.2.33:27017", "priority": 0.0, "votes": 0, "hidden": True, "delay": 3600, "oplog_mb": 9000, "tags": {"zone": "c"}},
+        {"host": "192.0.2.11:27017", **plain, "tags": {"zone": "a"}},
+        {"host": "192.0.2.12:27017", **plain, "tags": {"zone": "b"}},
+        {"host": "192.0.2.13:27017", "priority": 0.0, "votes": 0, "hidden": True, "delay": 3600, "oplog_mb": 9000, "tags": {"zone": "c"}},
     ]
 
 

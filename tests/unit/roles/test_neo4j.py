@@ -39,10 +39,10 @@ def planned(**states: str) -> dict[str, t.Any]:
 @pytest.mark.parametrize(
     ("known", "settled"),
     [
-        ({}, 2),
-        ({"rollout": {"run": "r"}}, 2),
-        ({"rollout": planned(data5="current", data6="new")}, 2),
-        ({"rollout": planned(data5="current", data6="silent")}, 1),
+        ({}, 3),
+        ({"rollout": {"run": "r"}}, 3),
+        ({"rollout": planned(node1="current", node2="current", node3="new")}, 3),
+        ({"rollout": planned(node1="current", node2="current", node3="silent")}, 2),
     ],
     ids=["no rollout", "no plan", "all answered", "one is lost"],
 )

@@ -27,8 +27,8 @@ RUN = {
     "__host_upgrade_origins": [],
     # The example inventory has no PostgreSQL.
     "postgresql_image": "postgresql",
-    "__postgresql_addresses": {"data1": "192.0.2.1"},
-    "__backup_member": "data3",
+    "__postgresql_addresses": {"node1": "192.0.2.1"},
+    "__backup_member": "node3",
     "__backup_member_address": "192.0.2.1",
     "__docker_packages": [],
     "__backup_member_root": "/srv",

@@ -21,20 +21,22 @@ OF_API = {"api_read", "api_write", "websocket", "neo4j"}
     [
         ({}, set(), set()),
         ({"mongodb": []}, {"api_write", "mongodb", "neo4j"}, set()),  # the API has tables to read without it
-        ({"neo4j": ["data1"]}, set(), OF_API),
-        ({"mongodb": ["data1"]}, set(), {*OF_API, "mongodb"}),
-        ({"redis": ["data1"], "minio": ["data1"]}, set(), {*OF_API - {"neo4j"}, "redis", "s3"}),
-        ({"edge": ["edge1"]}, set(), {*OF_API, "s3"}),
-        ({"api": ["app1"]}, set(), set()),  # the new one starts beside the old
+        ({"neo4j": ["node1"]}, set(), OF_API),
+        ({"mongodb": ["node1"]}, set(), {*OF_API, "mongodb"}),
+        ({"redis": ["node1"], "minio": ["node1"]}, set(), {*OF_API - {"neo4j"}, "redis", "s3"}),
+        ({"edge": ["node1"]}, set(), {*OF_API, "s3"}),
+        ({"api": ["node1"]}, set(), set()),  # the new one starts beside the old
     ],
 )
 def test_what_is_asked_and_judged_follows_from_the_hosts(changed: dict[str, list[str]], missing: set[str], unjudged: set[str]) -> None:
     groups = {**inventory()[0], **changed}
     if not changed.get("mongodb", True):
         del groups["mongodb"]
-    rates, budget, sessions = (evaluate("probe", f"{{{{ __probe_{name} }}}}", groups=groups) for name in ("plan.rates", "plan.limits", "sessions"))
+    # The default budget. A stated one holds during announced outages too.
+    asked = "{{ [__probe_plan.rates, __probe_plan.limits, __probe_sessions] }}"
+    rates, budget, sessions = evaluate("probe", asked, groups=groups, probe_budget={})
     assert set(measures.TITLES) - set(rates) == missing
-    assert {kind for kind in rates if not budget.get(kind)} - {"api"} == unjudged
+    assert {kind for kind in rates if not budget.get(kind)} - {"api", "frontend"} == unjudged
     assert bool(sessions["api"].get("write")) is ("mongodb" in groups)
     assert ("/api/v1/runs" in json.dumps(sessions["api"])) is (len(groups["redis"]) > 1)
 

@@ -12,7 +12,7 @@ import typing as t
 
 import pytest
 import yaml
-from templates import LOADER, REPOSITORY, argument, evaluate, inventory, render
+from templates import LOADER, REPOSITORY, argument, evaluate, inventory, render, thirteen_hosts
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import only_renewed
@@ -104,30 +104,33 @@ def test_a_certificate_and_its_key_are_written_by_the_same_task() -> None:
 
 def measured(name: str, **changes: t.Any) -> str:
     tree = "private" if name == "web.yml" else "files"
-    return render("prometheus", f"etc/prometheus/platform/{name}", tree, prometheus_password="prometheus-password", groups=inventory()[0], **changes)
+    return render("prometheus", f"etc/prometheus/platform/{name}", tree, prometheus_password="prometheus-password", **changes)
 
 
 def test_both_slots_of_the_api_and_all_edges_are_measured() -> None:
     jobs = {job["job_name"]: job for job in yaml.safe_load(measured("prometheus.yml"))["scrape_configs"]}
-    assert sorted(jobs) == ["alertmanager", "api", "haproxy", "hosts", "members", "prometheus"]
+    assert sorted(jobs) == ["alertmanager", "api", "haproxy", "hosts", "members", "platform-uptime", "prometheus"]
     targets = {item["labels"]["instance"]: (item["targets"], item["labels"]["member"]) for item in jobs["api"]["static_configs"]}
-    assert sorted(targets) == ["app1-a", "app1-b", "app2-a", "app2-b", "app3-a", "app3-b"]
-    assert targets["app2-b"] == (["192.0.2.22:8002"], "app2")
+    assert sorted(targets) == ["node1-a", "node1-b", "node2-a", "node2-b"]
+    assert targets["node2-b"] == (["192.0.2.12:8002"], "node2")
     assert [item["targets"] for item in jobs["haproxy"]["static_configs"]] == [["192.0.2.11:8404"], ["192.0.2.12:8404"]]
     asked = {(item["labels"]["tier"], item["targets"][0]) for item in jobs["members"]["static_configs"]}
-    assert {("edge", "192.0.2.11:443"), ("redis", "192.0.2.31:6379"), ("redis", "192.0.2.31:6380"), ("mongodb", "192.0.2.33:27017")} <= asked
+    assert {("edge", "192.0.2.11:443"), ("redis", "192.0.2.11:6379"), ("redis", "192.0.2.11:6380"), ("mongodb", "192.0.2.13:27017")} <= asked
+    assert ("exporter", "192.0.2.13:9110") in asked and len(jobs["hosts"]["static_configs"]) == len(inventory()[1])
     # A host without a port of a tier, too.
-    assert ("exporter", "192.0.2.42:9110") in asked and len(jobs["hosts"]["static_configs"]) == len(inventory()[1])
-    alone = {name: hosts for name, hosts in inventory()[0].items() if name not in ("api", "backup", "edge")}
+    spread = yaml.safe_load(measured("prometheus.yml", of=thirteen_hosts()))["scrape_configs"]
+    (members,) = (job["static_configs"] for job in spread if job["job_name"] == "members")
+    assert ["192.0.2.24:9110"] in [item["targets"] for item in members]
+    alone = {name: hosts for name, hosts in inventory()[0].items() if name not in ("api", "frontend", "backup", "edge")}
     found = yaml.safe_load(render("prometheus", "etc/prometheus/platform/prometheus.yml", "files", groups=alone))
     assert [job["job_name"] for job in found["scrape_configs"]] == ["prometheus", "alertmanager", "members", "hosts"]
 
 
 def test_each_prometheus_has_an_alertmanager_that_is_told_of_silences() -> None:
-    groups = {**inventory()[0], "prometheus": ["app1", "app2"]}
+    groups = {**inventory()[0], "prometheus": ["node1", "node2"]}
     urls = evaluate("platform", "{{ platform_alertmanager_urls }}", groups=groups)
-    assert urls == ["https://192.0.2.21:9093", "https://192.0.2.22:9093"]
-    assert evaluate("platform", "{{ platform_prometheus_url }}", groups=groups) == "https://192.0.2.21:9090"
+    assert urls == ["https://192.0.2.11:9093", "https://192.0.2.12:9093"]
+    assert evaluate("platform", "{{ platform_prometheus_url }}", groups=groups) == "https://192.0.2.11:9090"
     assert evaluate("platform", "{{ [platform_alertmanager_urls, platform_prometheus_url] }}", groups=without("prometheus")) == [[], ""]
 
 
@@ -164,21 +167,21 @@ def settings(groups: dict[str, list[str]], **changes: t.Any) -> dict[str, t.Any]
 
 def test_a_backup_knows_the_systems_that_there_are() -> None:
     found = settings(inventory()[0])
-    assert found["repositories"] == ["rest:https://192.0.2.41:8440/backup", "rest:https://192.0.2.42:8440/backup"]
+    assert found["repositories"] == ["rest:https://192.0.2.13:8440/backup", "rest:https://192.0.2.12:8440/backup"]
     assert found["backup_hosts"] == found["repositories"]
-    assert found["mongodb"]["members"] == ["192.0.2.31:27017", "192.0.2.32:27017", "192.0.2.33:27017"]
-    assert found["minio"]["members"][0] == "192.0.2.31:9000"
+    assert found["mongodb"]["members"] == ["192.0.2.11:27017", "192.0.2.12:27017", "192.0.2.13:27017"]
+    assert found["minio"]["members"][0] == "192.0.2.11:9000"
     assert found["minio"]["buckets"] == ["bronze", "silver", "gold"]
     few = settings(without("mongodb", "neo4j"))
     assert {"mongodb", "neo4j"}.isdisjoint(few) and {"minio", "redis", "api"} <= set(few)
 
 
 def test_a_backup_needs_no_example_application_and_takes_the_buckets_of_applications() -> None:
-    groups = without("api", "worker", "scheduler", "redis")
+    groups = without("api", "frontend", "worker", "scheduler", "redis")
     apps = {"shop": {"image": "shop:1", "hosts": "edge", "uses": {"s3": {"buckets": ["gold", "uploads"]}}}, "web": {"image": "web:1", "hosts": "edge"}}
     found = settings(groups, platform_apps=apps, platform_ca_passphrase="of the CA", backup_buckets=["gold"], backup_redis_password=None)
     assert {"api", "redis"}.isdisjoint(found) and found["minio"]["buckets"] == ["gold", "uploads"]
-    assert (found["neo4j"]["direct"], found["neo4j"]["agents"][0]) == (True, "192.0.2.35:6363")
+    assert (found["neo4j"]["direct"], found["neo4j"]["agents"][0]) == (True, "192.0.2.11:6363")
     assert 'tier="neo4j"' in render("prometheus", RULES, "files", groups=groups)
     changes = {"groups": groups, "inventory_hostname": groups["backup"][0], "backup_schedules": {"neo4j": "*:0/10"}}
     assert "platform-backup@neo4j.timer" in evaluate("backup", "{{ __backup_timers }}", **changes)
@@ -192,7 +195,7 @@ def test_members_of_neo4j_enterprise_serve_backups_to_who_has_a_certificate() ->
         return dict(line.split("=", 1) for line in text.splitlines() if "backup" in line and not line.startswith("#"))
 
     found = conf(inventory()[0], "enterprise")
-    assert (found["server.backup.enabled"], found["server.backup.listen_address"]) == ("true", "192.0.2.35:6362")
+    assert (found["server.backup.enabled"], found["server.backup.listen_address"]) == ("true", "192.0.2.11:6362")
     assert (found["dbms.ssl.policy.backup.enabled"], found["dbms.ssl.policy.backup.client_auth"]) == ("true", "REQUIRE")
     assert conf(without("backup"), "enterprise")["server.backup.enabled"] == "false"
     assert conf(inventory()[0], "community") == {}
@@ -207,7 +210,7 @@ def test_a_missing_backup_of_the_graph_is_told_of_with_enterprise_only(monkeypat
         monkeypatch.setitem(inventory()[1][host], "neo4j_edition", "enterprise")
         monkeypatch.setitem(inventory()[1][host], "neo4j_accept_license", True)
     assert known() == (True, "yes")
-    assert settings(inventory()[0])["neo4j"]["members"] == ["192.0.2.35:6362", "192.0.2.36:6362"]
+    assert settings(inventory()[0])["neo4j"]["members"] == ["192.0.2.11:6362", "192.0.2.12:6362", "192.0.2.13:6362"]
 
 
 def test_backup_hosts_have_a_key_for_neo4j_only_if_it_is_backed_up() -> None:
@@ -254,45 +257,47 @@ def test_an_operator_who_is_logged_in_can_be_removed_unless_he_is_ansible() -> N
     assert kept == [True, False, True]
 
 
-@pytest.mark.parametrize("others", [[], ["edge2", "app1"]], ids=["the last one", "one is listed first"])
+@pytest.mark.parametrize("others", [[], ["node2", "node3"]], ids=["the last one", "one is listed first"])
 def test_a_host_of_the_edge_is_added_or_removed_without_a_restart_of_the_others(others: list[str]) -> None:
     """All that differs is a live file. Without a peer in the release, keepalived would give the address up where a reload brings the first one."""
     groups, _hostvars = inventory()
-    two, changed = ["edge1", "edge2"], [*others[1:], "edge1", *others[:1]]
+    two, changed = ["node1", "node2"], [*others[1:], "node1", *others[:1]]
     now, then = ({"groups": {**groups, "edge": hosts}, "edge_vrrp_password": "vrrp-password"} for hosts in (two, changed))
     folder = REPOSITORY / "roles/edge/templates/release"
     release = [str(path.relative_to(folder).with_suffix("")) for path in sorted(folder.rglob("*.j2"))]
     assert {path: render("edge", path, **then) for path in release} == {path: render("edge", path, **now) for path in release}
-    assert "unicast_peer {\n    192.0.2.10\n}" in render("edge", "keepalived/address.conf", "live", **now)
+    assert "unicast_peer {\n    192.0.2.14\n}" in render("edge", "keepalived/address.conf", "live", **now)
     peers = [[line.strip() for line in render("edge", "keepalived/peers.conf", "live", **changes).splitlines()[2:]] for changes in (now, then)]
     assert peers[0] == ["priority 254", "unicast_peer {", "192.0.2.12", "}"]
-    assert peers[1] == (["priority 251", "unicast_peer {", "192.0.2.21", "192.0.2.12", "}"] if others else ["priority 254"])
+    assert peers[1] == (["priority 251", "unicast_peer {", "192.0.2.13", "192.0.2.12", "}"] if others else ["priority 254"])
 
 
 def firewall(host: str, **changes: t.Any) -> str:
-    groups, hostvars = inventory()
-    here = {"groups": groups, "inventory_hostname": host, "group_names": [name for name, hosts in groups.items() if host in hosts]}
-    return render("host", "etc/nftables.d/platform.nft", "files", **{**hostvars[host], **here, **changes})
+    """The rules of one of thirteen hosts, where the edge, the applications and the stores are apart."""
+    of = thirteen_hosts()
+    return render("host", "etc/nftables.d/platform.nft", "files", of=of, **{**of[1][host], **changes})
 
 
 def test_each_host_has_an_exporter_with_a_certificate_for_prometheus_alone() -> None:
-    here = {"inventory_hostname": "app3"}
+    of = thirteen_hosts()
+    unmeasured = {name: hosts for name, hosts in of[0].items() if name != "prometheus"}
 
     def leaves(groups: dict[str, list[str]]) -> list[str]:
-        found = evaluate("tls", "{{ __tls_certificates }}", groups=groups, **here)
+        found = evaluate("tls", "{{ __tls_certificates }}", of, groups=groups, inventory_hostname="app3")
         return [pathlib.Path(leaf["path"]).name for leaf in found]
 
-    assert (leaves(inventory()[0]), leaves(without("prometheus"))) == (["volume_backup.pem", "api.pem", "exporter.pem"], ["volume_backup.pem", "api.pem"])
-    assert "proto-dst { 9110 } ct original ip daddr 192.0.2.23 ip saddr @exporter_" in firewall("app3")
-    assert "9110" not in firewall("app3", groups=without("prometheus"))
-    unit = render("prometheus", "etc/systemd/system/platform-exporter.service", "exporter", platform_address="192.0.2.23")
-    assert "--web.listen-address=192.0.2.23:9110" in unit
+    own = ["volume_backup.pem", "api.pem", "frontend.pem"]
+    assert (leaves(of[0]), leaves(unmeasured)) == ([*own, "exporter.pem", "healer.pem", "shipper.pem"], own)
+    assert "proto-dst { 9110 } ct original ip daddr 192.0.2.16 ip saddr @exporter_" in firewall("app3")
+    assert "9110" not in firewall("app3", groups=unmeasured)
+    unit = render("prometheus", "etc/systemd/system/platform-exporter.service", "exporter", platform_address="192.0.2.16")
+    assert "--web.listen-address=192.0.2.16:9110" in unit
     (read,) = (word.partition("=")[2] for word in unit.split() if word.startswith("--collector.textfile.directory="))
     assert all(pathlib.Path(path).match(read) for path in (evaluate("backup", "{{ __backup_metrics }}"), "/var/lib/platform-exporter/metrics"))
 
 
 def test_one_address_can_not_take_all_connections_of_the_edge() -> None:
-    public = "ct original proto-dst { 80, 443 } ct original ip daddr 192.0.2.10"
+    public = "ct original proto-dst { 80, 443 } ct original ip daddr 192.0.2.11"
     limited = firewall("edge1")
     assert f"{public} goto public" in limited and "add @connections { ip saddr ct count over 500 } drop" in limited
     assert "ct count over 1000 }" in firewall("edge1", edge_connections_per_client=200)
@@ -325,11 +330,14 @@ def test_the_edge_and_the_firewall_agree_on_ipv6(settings, is_on) -> None:
 
 
 def test_running_containers_reach_their_host_whatever_addresses_new_ones_get() -> None:
-    for host, ports in (("data1", "27017 }"), ("edge1", "9000 } ct original ip daddr 192.0.2.10"), ("app1", "8001, 8002 }")):
+    for host, ports in (("data1", "27017 }"), ("edge1", "9000 } ct original ip daddr 192.0.2.11"), ("app1", "8001, 8002 }")):
         open_to = [line.partition("proto-dst { ")[2] for line in firewall(host).splitlines() if 'iifname "br-*"' in line and "proto-dst" in line]
         assert f'{ports} iifname "br-*" accept' in open_to
         assert firewall(host) == firewall(host, platform_container_networks="10.9.0.0/16")
-    assert 'iifname "br-*" accept' not in firewall("ops1").partition("chain services")[2].partition("chain ssh")[0]
+    # They send their spans to the host of the traces, and reach nothing else there.
+    services = firewall("ops1").partition("chain services")[2].partition("chain ssh")[0]
+    open_to = [line.partition("proto-dst ")[2] for line in services.splitlines() if 'iifname "br-*"' in line]
+    assert open_to == ['{ 4318 } iifname "br-*" accept']
 
 
 @pytest.mark.skipif(shutil.which("apt-cache") is None, reason="needs apt")

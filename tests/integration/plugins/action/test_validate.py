@@ -27,16 +27,10 @@ def complete(tmp_path_factory: pytest.TempPathFactory) -> Inventory:
     return inventory
 
 
-def test_the_production_example_has_no_findings(complete: Inventory) -> None:
+def test_the_production_example_has_only_the_risk_that_it_accepts(complete: Inventory) -> None:
     code, output = complete.validate()
     assert code == 0, output
-    assert "Validation: 0 errors and 0 warnings." in output
-
-
-@pytest.mark.rare
-def test_the_production_example_runs_as_applications_with_one_risk(complete, tmp_path):
-    code, output = complete.copy(tmp_path, on_roles=False).validate()
-    assert code == 0 and found(output) == {"NEO4J_SINGLE"}, output
+    assert "Validation: 0 errors and 1 warning.\nAccepted risks: MINIO_TOO_FEW_NODES\n" in output
 
 
 def test_a_group_postgresql_of_the_users_own_is_left_alone_once_that_is_said(complete: Inventory, tmp_path: pathlib.Path) -> None:
@@ -86,27 +80,35 @@ PASSPHRASE = "Xn9PzR4sLd2VhK8tWg6MqJb5Qq"
 
 @pytest.fixture(scope="module")
 def mistaken(complete: Inventory, tmp_path_factory: pytest.TempPathFactory) -> str:
-    """What is said about an inventory with many mistakes, of which one host, edge1, is asked and cannot be reached."""
+    """What is said about an inventory with many mistakes, of which one host, node1, is asked and cannot be reached."""
     inventory = complete.copy(tmp_path_factory.mktemp("mistaken"))
 
     def hosts(content: t.Any) -> None:
-        content["all"]["hosts"]["data1"]["platform_zone"] = "d"
-        content["all"]["hosts"]["data2"]["ansible_host"] = "192.0.2.31"
-        content["all"]["hosts"]["edge1"].update(ansible_host="127.0.0.1", ansible_port=1, ansible_user="operator")
-        content["all"]["children"]["minio"]["hosts"] = {"data1": {}, "data2": {}}
-        content["all"]["children"]["redis"]["hosts"] = {"data1": {}, "data2": {}}
-        content["all"]["children"]["worker"]["hosts"] = {"app1": {}}
+        content["all"]["hosts"]["node2"]["platform_zone"] = "d"
+        for host in content["all"]["hosts"].values():
+            host.update(ansible_host="127.0.0.1", ansible_port=1, ansible_user="operator")
+        for name in ("node2", "node3"):
+            content["all"]["hosts"][name]["platform_address"] = "192.0.2.12"
+        content["all"]["children"]["minio"]["hosts"] = {"node2": {}, "node3": {}}
+        content["all"]["children"]["redis"]["hosts"] = {"node2": {}, "node3": {}}
+        content["all"]["children"]["worker"]["hosts"] = {"node2": {}}
 
     def images(content: t.Any) -> None:
-        content["platform_images"]["redis"] = "192.0.2.41:5000/redis:8"
+        locked = {name: f"127.0.0.1:1/{image.partition('/')[2]}" for name, image in content["platform_images"].items()}
+        content["platform_images"] = {**locked, "redis": "127.0.0.1:1/redis:8"}
+        digest = locked["minio"].partition("@")[2]
+        content["registry_images"] = [{"name": "minio", "digest": digest, "source": "oci:/nowhere/layout:0.1.0"}]
         del content["platform_images"]["haproxy"]
-        content["registry_images"][2]["source"] = "oci:/nowhere/layout:0.1.0"
 
     def main(content: t.Any) -> None:
+        content["platform_registry"] = "127.0.0.1:1"
+        content["platform_zones"] = ["a", "b", "c"]
         content["platform_minimum_inodes"] = "many"
         content["rollout_gate_deadline"] = 20
         content["platform_adress"] = "192.0.2.1"
         content["platform_name"] = "{{ nobody_knows }}"
+        # If most hosts with a copy of the CA do not answer, the run ends before validation.
+        content["platform_state_hosts"] = []
         content["platform_ca_passphrase"] = PASSPHRASE
         content["redis_admin_password"] = "short"
         content["edge_certificate"] = "/etc/ssl/platform.pem"
@@ -116,7 +118,7 @@ def mistaken(complete: Inventory, tmp_path_factory: pytest.TempPathFactory) -> s
     inventory.change("group_vars/all/main.yml", main)
     (inventory.path / "group_vars/all/zz_keys.yml").write_text(json.dumps({"mongodb_keyfile": [KEY, KEY]}), encoding="utf-8")
     # What hosts a run is limited to does not narrow the check of the inventory.
-    code, output = inventory.validate("--limit", "edge1", platform_accept_risks=["WORKER_TOO_FEW_HOSTS"], validate_online=True)
+    code, output = inventory.validate("--limit", "node1", platform_accept_risks=["WORKER_TOO_FEW_HOSTS"], validate_online=True)
     assert code != 0
     return output
 
@@ -133,7 +135,7 @@ def test_all_mistakes_come_at_once(mistaken: str) -> None:
 
 def test_an_unreachable_host_is_a_finding_and_does_not_hide_the_others(mistaken: str) -> None:
     assert {"HOST_UNREACHABLE", "VARIABLE_TYPE"} <= found(mistaken), mistaken
-    assert "edge1 cannot be reached as operator at 127.0.0.1, port 1" in mistaken
+    assert "node1 cannot be reached as operator at 127.0.0.1, port 1" in mistaken
 
 
 def test_a_list_of_keys_is_a_secret_like_any_other(mistaken: str) -> None:

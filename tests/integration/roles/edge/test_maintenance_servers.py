@@ -105,6 +105,7 @@ def test_reloads_turn_it_on_and_off_and_retries_are_not_banned(make_edge):
         assert (edge.ask("/blog").status, edge.refused("rate.wiki")) == (200, 0)
         # As when the release is staged.
         (edge.home / TOKENS).unlink()
-        assert not docker("exec", edge.container("nginx"), "nginx", "-tqc", "/etc/platform/config/nginx/nginx.conf")
+        said = docker("exec", edge.container("nginx"), "nginx", "-tqc", "/etc/platform/config/nginx/nginx.conf")
+        assert [line for line in said.splitlines() if "(rules loaded " not in line] == []
         edge.reload(apps=OPEN, **settings)
         assert edge.ask("/wiki").status == 200

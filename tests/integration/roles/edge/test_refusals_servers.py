@@ -59,7 +59,7 @@ def test_a_limit_and_a_ban(make_edge):
 
 
 def test_an_edge_without_protection(make_edge):
-    with make_edge(edge_request_rate=1, edge_request_burst=1) as edge:
+    with make_edge(platform_security_profile="basic", edge_request_rate=1, edge_request_burst=1) as edge:
         edge.ask("/shop", "POST", None, {"Content-Length": "2000000"})
         answers = [edge.ask("/shop") for _try in range(10)]
         assert {each.kind for each in explained(edge, answers[-1])} == {"size", "limit"}

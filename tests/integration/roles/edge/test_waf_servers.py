@@ -30,7 +30,9 @@ EXCLUSIONS = [
 @pytest.fixture(scope="module")
 def edge(make_edge):
     modes = {"blog": "detect", "wiki": False}
-    with make_edge(platform_security_profile="strict", edge_ban_after=0, edge_waf_applications=modes, edge_waf_exclusions=EXCLUSIONS) as running:
+    # With files to serve, a path without a route is checked too. Otherwise it gets 404 at once.
+    settings = {"platform_security_profile": "strict", "edge_ban_after": 0, "edge_serves_files": True}
+    with make_edge(**settings, edge_waf_applications=modes, edge_waf_exclusions=EXCLUSIONS) as running:
         yield running
 
 
@@ -190,6 +192,7 @@ def test_rules_from_an_archive_replace_those_of_the_image(edge, make_edge, tmp_p
         archive.add(tmp_path / "crs", "coreruleset-9.9.9")
     pinned = {"src": str(tmp_path / "crs.tar.gz"), "sha256": hashlib.sha256((tmp_path / "crs.tar.gz").read_bytes()).hexdigest()}
     # It is off for all but one.
-    with make_edge(edge_waf_applications={"shop": "block"}, edge_waf_rule_set=pinned) as newer:
+    settings = {"platform_security_profile": "basic", "edge_waf_applications": {"shop": "block"}}
+    with make_edge(**settings, edge_waf_rule_set=pinned) as newer:
         assert [newer.ask(path).status for path in ("/shop?q=newer", f"/shop?{SQL.query}", "/shop?q=a", "/blog?q=newer")] == [403, 403, 200, 200]
     assert edge.ask("/shop?q=newer").status == 200

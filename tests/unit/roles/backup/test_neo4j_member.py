@@ -266,8 +266,8 @@ def test_the_role_describes_a_member_as_the_program_and_systemd_read_it(monkeypa
         return render("backup", path, "neo4j", groups=groups, __backup_member=host, **task["vars"])
 
     found = Member(**json.loads(rendered("etc/platform-neo4j/settings.json")))
-    assert found == Member("/srv/platform/neo4j", 10040, "community", "192.0.2.35", ["192.0.2.41", "192.0.2.42"], 5, 'a "password"')
-    assert "\nListenStream=192.0.2.35:6363\n" in rendered("etc/systemd/system/platform-neo4j.socket")
+    assert found == Member("/srv/platform/neo4j", 10040, "community", "192.0.2.11", ["192.0.2.13", "192.0.2.12"], 5, 'a "password"')
+    assert "\nListenStream=192.0.2.11:6363\n" in rendered("etc/systemd/system/platform-neo4j.socket")
     assert f"\nPathExists={found.work / replace.ORDER}\n" in rendered("etc/systemd/system/platform-neo4j-restore.path")
     assert f'\nReadWritePaths="{found.data}"\n' in rendered("etc/systemd/system/platform-neo4j@.service")
 

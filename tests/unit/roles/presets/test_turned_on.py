@@ -3,10 +3,8 @@
 
 import pytest
 import yaml
-from owner_system import IMAGES, SECRETS, System, deployable, prod
+from owner_system import IMAGES, System, deployable, prod
 from plays import write_files
-
-from inventories import copy_example
 
 FRONT, ALL = ["node1", "node2"], ["node1", "node2", "node3"]
 PROD = {"api": FRONT, "frontend": FRONT, "worker": ["node2", "node3"], "scheduler": ["node1", "node3"], "applier": ALL}
@@ -83,15 +81,9 @@ def test_metrics_replace_the_comparison_of_answers_for_the_named_preset_only(tmp
     assert measured["api"]["update"]["canary"]
 
 
-@pytest.mark.parametrize("example", ["prod", "staging"])
-@pytest.mark.parametrize(("on_roles", "expected"), [(True, set(without("frontend"))), (False, set())])
-def test_a_released_inventory_keeps_its_applications_and_its_edge(tmp_path, example, on_roles, expected):
-    copy_example(example, tmp_path / example, on_roles)
-    write_files(tmp_path / example, {"group_vars/all/vault.yml": SECRETS})
-    system = System(tmp_path / example)
-    assert set(system.presets()) == expected
-    assert {"api", "worker", "scheduler", "applier" if on_roles else "graph"} <= set(system.catalog())
-    assert system.evaluate("edge", "{{ edge_nginx_image == platform_images.frontend }}")
+def test_without_the_preset_frontend_the_edge_serves_the_files_of_its_image(tmp_path):
+    system = prod(tmp_path, frontend_enabled=False)
+    assert system.evaluate("edge", "{{ [edge_nginx_image, edge_serves_files] }}") == [IMAGES["frontend"], True]
 
 
 def test_with_the_preset_frontend_the_edge_serves_no_files(tmp_path):

@@ -11,7 +11,7 @@ import tarfile
 import pytest
 import yaml
 from applications import catalog_with
-from templates import evaluate, inventory, render
+from templates import evaluate, inventory, render, thirteen_hosts
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.protection import greater_than, protection
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge.rule_set import read_rule_set
@@ -113,8 +113,8 @@ def test_only_rules_are_taken_from_an_archive_with_the_right_checksum(tmp_path):
 
 
 def firewall(host, **changes):
-    groups, hostvars = inventory()
-    return evaluate("host", "{{ __host_firewall }}", **{**hostvars[host], "groups": groups, "inventory_hostname": host, **changes})
+    """The edge hosts of this inventory run nothing else."""
+    return evaluate("host", "{{ __host_firewall }}", thirteen_hosts(), **{**thirteen_hosts()[1][host], **changes})
 
 
 @pytest.mark.parametrize("proxy", [False, True])
@@ -123,7 +123,7 @@ def test_behind_a_load_balancer_the_firewall_opens_what_is_published(proxy):
     found, compose = firewall("edge1", **given), yaml.safe_load(render("edge", "compose.yml", groups=inventory()[0], **given))
     assert (found["vrrp"], sorted(compose["services"])) == ([], ["haproxy", "health", "nginx"])
     published = {int(port.split(":")[1]) for service in compose["services"].values() for port in service.get("ports", ()) if "127.0.0.1" not in port}
-    assert {port for rule in found["rules"] for port in rule["ports"]} == published | {8480, 9110}
+    assert {port for rule in found["rules"] for port in rule["ports"]} == published | {8480, 9110, 9111}
     assert [rule["ports"] for rule in found["rules"] if rule["any"]] == ([] if proxy else [[80, 443]])
     balanced = {port for rule in found["rules"] if "198.51.100.0/28" in rule["sources"] for port in rule["ports"]}
     assert balanced == {8480, 9400, *([8443, 8880] if proxy else [])}
@@ -133,4 +133,4 @@ def test_behind_a_load_balancer_the_firewall_opens_what_is_published(proxy):
 
 def test_s3_has_the_internal_address():
     given = {"groups": inventory()[0], "platform_s3_address": "198.51.100.5"}
-    assert evaluate("tls", "{{ __tls_described.minio.addresses }}", **given) == ["192.0.2.10", "198.51.100.5"]
+    assert evaluate("tls", "{{ __tls_described.minio.addresses }}", **given) == ["192.0.2.14", "198.51.100.5"]

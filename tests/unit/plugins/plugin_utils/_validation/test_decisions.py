@@ -14,7 +14,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import accept_risks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.run import Validation
-from inventories import RELEASED
 
 SERVICES = "postgresql,mongodb,redis,neo4j"
 SITE = {"image": reference("shop"), "hosts": "app", "port": 80, "routes": ["/"], "uses": ["redis"]}
@@ -63,10 +62,10 @@ def test_a_new_project_meets_none_and_neither_do_all_recipes_together(tmp_path, 
     assert checked["applications"].keys() == apps.keys()
 
 
-@pytest.mark.parametrize("name", ["prod", "staging", "thirteen-hosts.yml", "lab", "released prod", "released staging"])
+@pytest.mark.parametrize("name", ["prod", "staging", "thirteen-hosts.yml", "lab"])
 def test_the_inventories_meet_none(tmp_path, name):
-    if name == "lab" or " " in name:
-        source = REPOSITORY / "inventories/lab" if name == "lab" else RELEASED / name.split()[1]
+    if name == "lab":
+        source = REPOSITORY / "inventories/lab"
         path = shutil.copytree(source, tmp_path / "copy", ignore=shutil.ignore_patterns("vault.yml", ".platform"))
     else:
         path = copy_with_answers(tmp_path, *(("prod", name) if "." in name else (name,)))
