@@ -75,7 +75,7 @@ servers-edge:
   run: tools/check-servers -n 2 tests/integration/roles/edge
   lane: beside
   minutes: 3
-  paths: [roles/edge, "plugins/*/_edge", tests/standins]
+  paths: [roles/edge, "plugins/*/_edge", tests/standins, inventories/prod]
 servers-monitoring:
   run: >-
     tools/check-servers -n 2 --ignore-glob='*/test_*page*.py' --ignore-glob='*/test_charts.py'
@@ -97,7 +97,7 @@ servers-roles:
   run: tools/check-servers -n 2 --ignore-glob='*/roles/*/*' tests/integration/roles
   lane: beside
   minutes: 6
-  paths: [roles, tests/standins]
+  paths: [roles, tests/standins, inventories/prod]
 example:
   run: make apps && tools/check-servers apps
   lane: beside

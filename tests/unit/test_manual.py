@@ -65,6 +65,11 @@ def test_a_missing_file_or_heading_is_a_broken_link(tmp_path: pathlib.Path) -> N
     assert list(broken_links(tmp_path / "page.md")) == ["page.md#other", "gone.md"]
 
 
+def test_an_exercise_stops_a_tier_on_a_host_that_has_it() -> None:
+    stopped = re.findall(r"novacorrente-lab-(\w+) .*novacorrente\.tier=(\w+)", (ROOT / "docs/guides/lab.md").read_text())
+    assert stopped and [(host, tier) for host, tier in stopped if host not in inventory()[0][tier]] == []
+
+
 def test_the_pages_and_headings_that_are_named_exist() -> None:
     """In messages, comments, alerts, project files and pages. A path within another project's URL is not ours."""
     folders = ".github changelogs cli docs examples images inventories meta playbooks plugins programs roles tools"

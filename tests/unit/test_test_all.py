@@ -140,7 +140,7 @@ def test_a_change_selects_the_parts_that_it_touches(root):
         ("docs/concepts.md", set()),
         ("docs/guides/test-a-release.md", {"applications"}),
         ("tests/e2e/one_host/test_team.py", {"commands"}),
-        ("inventories/prod/hosts.yml", {"owner", "integration"}),
+        ("inventories/prod/hosts.yml", {"owner", "integration", "servers-edge", "servers-roles"}),
     ],
 )
 def test_a_file_has_its_parts(file, expected):
