@@ -4,13 +4,12 @@
     backup_runner.py FOLDER BREAKPOINT ARGUMENT...
 
 BREAKPOINT is empty, or MODULE:FUNCTION:PATTERN. After the first call of that function whose arguments match the
-pattern, the program creates FOLDER/paused and waits until the file is gone. BREAKPOINT may also be the name of a
-function in backup_faults.py.
+pattern, the program creates FOLDER/paused and waits until the file is gone.
 """
 
 from __future__ import annotations
 
-import importlib
+import importlib.util
 import os
 import pathlib
 import pkgutil
@@ -57,12 +56,12 @@ def main() -> None:
     containers: t.Any = importlib.import_module(own("backup_base.containers"))
     containers.NETWORK = containers.LABEL = name_of(folder)
     containers.Scratch.__init__.__defaults__ = (containers.NETWORK,)
-    vars(importlib.import_module(own("neo4j.client")))["CLIENT"] = str(folder / "client")
+    # The earliest release has no agent on Neo4j's members.
+    if importlib.util.find_spec(own("neo4j.client")):
+        vars(importlib.import_module(own("neo4j.client")))["CLIENT"] = str(folder / "client")
     vars(importlib.import_module(own("mongodb.backup")))["LOGIN"] = folder / "login.yml"
-    if ":" in where:
+    if where:
         set_breakpoint(where, folder / "paused")
-    elif where:
-        getattr(importlib.import_module("backup_faults"), where)()
     runpy.run_module(own("commands.backup"), run_name="__main__")
 
 

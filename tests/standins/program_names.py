@@ -11,6 +11,7 @@ COLLECTIONS = REPOSITORY / ".ansible/collections"
 PACKAGE = "ansible_collections.novacorrente.platform.programs"
 # Up to 0.3.0 the programs were packages in this directory, with symbolic links into plugins/.
 RELEASED = "roles/backup/files"
+EARLIEST = {"b96ef1f": "roles/backup/templates/files/usr/local/lib/platform"}
 RELEASED_NAMES = {"neo4j.client": "neo4j_member", "redis.copying": "redis_copy"}
 
 
@@ -25,11 +26,12 @@ def python_path(commit: str, folder: pathlib.Path) -> pathlib.Path:
             archive = subprocess.check_output(["git", "archive", commit, "programs", "plugins"], cwd=REPOSITORY)
             subprocess.run(["tar", "x", "-C", home], input=archive, check=True)
         return folder / commit
+    packages = EARLIEST.get(commit, RELEASED)
     if not (folder / commit).exists():
         (folder / commit).mkdir()
-        archive = subprocess.check_output(["git", "archive", commit, RELEASED, "plugins"], cwd=REPOSITORY)
+        archive = subprocess.check_output(["git", "archive", commit, packages, "plugins"], cwd=REPOSITORY)
         subprocess.run(["tar", "x", "-C", folder / commit], input=archive, check=True)
-    return folder / commit / RELEASED
+    return folder / commit / packages
 
 
 def module_in(path: str | pathlib.Path, name: str) -> str:

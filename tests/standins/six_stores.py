@@ -41,8 +41,8 @@ MAX_PAUSE = 20
 class Site:
     def __init__(self, folder, stack):
         self.folder, self.directory = folder, folder / "backup"
-        # A function of backup_faults.py, and the released commit whose backup program runs.
-        self.fault, self.commit = "", ""
+        # The released commit whose backup program runs.
+        self.commit = ""
         self.runs, self.pauses, self.seconds = 0, [], 0.0
         self.application, self.log = contextlib.ExitStack(), folder / "acknowledged"
         self.log.touch()
@@ -142,8 +142,7 @@ class Site:
         repositories = [self.folder / "first", self.folder / "second"]
         found = settings_in(self.directory, ca_file=self.servers["redis"].ca_file, repositories=repositories)
         found = {**dataclasses.asdict(found), "together": list(DATA), "max_pause": MAX_PAUSE}
-        for name in ("tiers", *(("together", "max_pause") if self.commit else ())):
-            del found[name]
+        del found["tiers"]
         found.update({tier: server.config for tier, server in self.servers.items()})
         found["postgresql"] = postgresql_backups.config_of(self.postgresql)
         found["volumes"] = {"certificate": self.certificate.certificate, "key": self.certificate.key}
@@ -160,7 +159,7 @@ class Site:
         source = python_path(self.commit, self.folder)
         environment.update(PYTHONPATH=str(source), PATH=f"{programs()}:{os.environ['PATH']}")
         environment.update({f"PLATFORM_BACKUP_{name}": value for name, value in variables.items()})
-        command = [sys.executable, backup_runner.__file__, str(self.folder), self.fault, f"--settings={file}", *words]
+        command = [sys.executable, backup_runner.__file__, str(self.folder), "", f"--settings={file}", *words]
         pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
         with (self.folder / "logins.json").open() as stream:
             done = finish(subprocess.Popen(command, env=environment, stdin=stream, **pipes))

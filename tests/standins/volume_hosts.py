@@ -15,7 +15,7 @@ import threading
 import typing as t
 
 from authority import Authority
-from program_names import COLLECTIONS, PACKAGE
+from program_names import COLLECTIONS, module_in
 
 PASSWORD = "may restore"
 CLIENT = ("backup.example.test", "127.0.0.1")
@@ -61,7 +61,8 @@ class VolumeHost:
             "clients": CLIENT[1:],
             "password_digest": hashlib.sha256(PASSWORD.encode()).hexdigest(),
             "apps": {"shop": volumes},
-            "pauses": self.pauses,
+            # Version 0.3.0 refuses this key.
+            **({"pauses": self.pauses} if self.pauses else {}),
         }
         self.settings.write_text(json.dumps(settings))
 
@@ -72,7 +73,8 @@ class VolumeHost:
         return file
 
     def run(self, *words: str, stdin: int | None = None) -> int:
-        command = [sys.executable, "-m", f"{PACKAGE}.commands.volumes", *words, f"--settings={self.settings}"]
+        module = module_in(self.environment["PYTHONPATH"], "commands.volumes")
+        command = [sys.executable, "-m", module, *words, f"--settings={self.settings}"]
         return subprocess.call(command, stdin=stdin, env=self.environment)
 
     @contextlib.contextmanager

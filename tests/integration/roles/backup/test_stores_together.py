@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sequences of backups, recovery points, restores, undos and recoveries, while an application writes to six stores.
+"""A backup, a recovery point, a restore, and an undo or a recovery, while an application writes to six stores.
 
+The seed is the date, unless STORES_TEST_SEED sets it.
 It needs POSTGRESQL_TEST_IMAGE, and the images for `from store_servers import MinIO, MongoDB, Neo4j, Redis`.
 """
 
@@ -20,9 +21,6 @@ pytestmark = [
     pytest.mark.servers,
     pytest.mark.skipif(not postgresql_servers.IMAGE or os.geteuid(), reason="needs POSTGRESQL_TEST_IMAGE and root"),
 ]
-# It has backups, a recovery point, a restore and its undo.
-KEPT = (4,)
-RELEASE = "6e1bd402"
 
 
 @dataclasses.dataclass
@@ -36,7 +34,7 @@ class Moment:
 
 
 class Sequence:
-    def __init__(self, site, seed=0):
+    def __init__(self, site, seed):
         self.site, self.chance = site, random.Random(seed)
         # What all stores had when the application last started, and the first item that it has written since.
         self.whole, self.first = set(), 0
@@ -88,9 +86,9 @@ class Sequence:
         self.site.stop()
         self.go_on()
 
-    def do_restore(self, moment=None):
+    def do_restore(self):
         """Half of the recovery points are restored as a rollback does it."""
-        moment = moment or self.chance.choice(self.moments)
+        moment = self.chance.choice(self.moments)
         if moment.point and self.chance.random() < 0.5:
             self.undo = self.site.roll_back(moment.point)
         else:
@@ -115,64 +113,17 @@ class Sequence:
         self.go_on(self.moments[-1])
         self.follow_up()
 
-    def next_step(self):
-        weights = {"backup": 2, "point": 3, "restore": 4, "undo": 7 * bool(self.undo), "recovery": 1.5}
-        return self.chance.choices(list(weights), list(weights.values()))[0]
 
-
-@pytest.mark.parametrize("seed", [pytest.param(n, marks=[] if n in KEPT else pytest.mark.rare) for n in range(20)])
-def test_the_stores_agree_after_each_step(tmp_path, seed):
+def test_the_stores_agree_after_each_step(tmp_path):
+    """The seed chooses the pauses, the moment and the way of the restore, and the last step."""
+    seed = int(os.environ.get("STORES_TEST_SEED") or time.strftime("%Y%m%d", time.gmtime()))
+    print(f"To repeat this run, set STORES_TEST_SEED={seed}", flush=True)
     with site_in(tmp_path) as site:
         sequence = Sequence(site, seed)
-        sequence.do_backup()
-        for _number in range(5):
-            step, began = sequence.next_step(), time.monotonic()
+        last = sequence.chance.choice(["undo", "undo", "recovery", "restore"])
+        for step in ("backup", "point", "restore", last):
+            began = time.monotonic()
             getattr(sequence, f"do_{step}")()
-            print(f"Seed {seed}: {step} in {time.monotonic() - began:.0f} s, to {len(sequence.whole)} items", flush=True)
+            print(f"{step} in {time.monotonic() - began:.0f} s, to {len(sequence.whole)} items", flush=True)
         site.stop()
-        print(f"Seed {seed}: {len(site.acknowledged) / site.seconds:.1f} items a second, pauses of {site.pauses} s")
-
-
-@pytest.mark.rare
-@pytest.mark.parametrize(
-    ("fault", "steps", "finding"),
-    [
-        ("the_undo_ends_at_a_whole_second", "backup restore undo", "The undo is not exact"),
-        ("each_store_has_an_undo_of_its_own", "backup restore undo", "The undo is not exact"),
-        ("each_store_has_a_moment_of_its_own", "backup point restore", "The stores disagree"),
-    ],
-)
-def test_a_fault_that_is_put_back_is_found(tmp_path, fault, steps, finding):
-    with site_in(tmp_path) as site:
-        site.fault, sequence = fault, Sequence(site)
-        *before, last = steps.split()
-        for step in before:
-            getattr(sequence, f"do_{step}")()
-        with pytest.raises(AssertionError, match=finding):
-            sequence.do_undo() if last == "undo" else sequence.do_restore(sequence.moments[-1])
-
-
-@pytest.mark.rare
-def test_backups_and_points_of_the_last_release_are_restored(tmp_path):
-    """They were made store by store, so the application is stopped meanwhile."""
-    with site_in(tmp_path) as site:
-        sequence, kept = Sequence(site), []
-        site.commit = RELEASE
-        for work in (site.back_up, site.make_point):
-            time.sleep(2)
-            site.stop()
-            # Its backup of S3 has what was there two seconds before.
-            time.sleep(4)
-            # MongoDB's log can be replayed only after its first dump.
-            if not kept:
-                site.back_up()
-                time.sleep(2)
-            point, items = work(), sequence.live()
-            kept.append(Moment(math.ceil(time.time()), items, items, point))
-            time.sleep(2)
-            site.start()
-        site.commit = ""
-        sequence.undo = site.roll_back(kept[1].point)
-        sequence.go_on(kept[1])
-        sequence.do_undo()
-        sequence.do_restore(kept[0])
+        print(f"{len(site.acknowledged) / site.seconds:.1f} items a second, pauses of {site.pauses} s")

@@ -7,12 +7,12 @@ import contextlib
 import pytest
 
 from ansible_collections.novacorrente.platform.programs.backup import cuts, together
-from ansible_collections.novacorrente.platform.programs.backup_base.meeting import Meeting
+from ansible_collections.novacorrente.platform.programs.backup_base.meeting import Cut, Meeting
 from ansible_collections.novacorrente.platform.programs.backup_base.order import Snapshot
 
 
 def cut(meeting, store, events):
-    with meeting.cut(store):
+    with Cut(meeting, store).taken():
         events.append(store)
 
 
