@@ -25,7 +25,6 @@ from store_servers import MongoDB, Server
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
 from ansible_collections.novacorrente.platform.programs.backup_base.containers import docker, wait
 
-RELEASE = "4380a3c6"
 PROGRAMS = "novacorrente-lab/backup-programs"
 RECIPE = """FROM novacorrente-lab/debian:trixie-slim
 RUN apt-get update && apt-get install -y --no-install-recommends restic restic-rest-server rclone

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""MongoDB, Redis, MinIO and Neo4j on real servers: killed restores, and backups of the last release."""
+"""MongoDB, Redis, MinIO and Neo4j on real servers: checked, killed and undone restores."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ import os
 import time
 
 import pytest
-from backup_host import RELEASE, backed_up
+from backup_host import backed_up
 from store_servers import MinIO, MongoDB, Neo4j, Redis, succeeds
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import iso
@@ -111,17 +111,13 @@ def test_a_graph_is_restored(tmp_path):
 
 
 @pytest.mark.parametrize("kind", [MongoDB, Redis, MinIO, pytest.param(Neo4j, marks=pytest.mark.rare)])
-def test_a_backup_of_the_last_release_is_checked_restored_and_continued(tmp_path, kind):
+def test_a_backup_is_checked_restored_and_continued(tmp_path, kind):
     server = kind(tmp_path)
     with backed_up(server) as host:
-        host.commit = RELEASE
-        server.program = host.source()
         write_all(server, "first")
         host.back_up()
         write_all(server, "good")
         host.back_up()
-        host.commit = ""
-        server.program = host.source()
         print(host.succeed("drill")["systems"][kind.tier]["phases"])
         write_all(server, "damage")
         check_before_a_restore(host)

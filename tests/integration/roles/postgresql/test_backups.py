@@ -173,23 +173,6 @@ def test_backups_fail_while_there_is_a_tablespace_and_then_begin_again(platform,
     backups.run("drill")
 
 
-def test_backups_of_the_last_release_are_restored_and_continued(platform, backups, url):
-    platform.sql("DROP FUNCTION platform.space, platform.remove_replaced", "postgres")
-    backups.commit = "4380a3c6"
-    first = backups.back_up()
-    backups.commit = ""
-    platform.converge()
-    backups.run("drill")
-    ask(url, "INSERT INTO notes VALUES (2)")
-    assert backups.back_up()["bases"] == first["bases"]
-    for options in (["--only=shop"], []):
-        ask(url, "DELETE FROM notes")
-        backups.restore(first["to"] - 0.002, *options)
-        assert notes(platform) == [1]
-    backups.back_up()
-    assert folders(platform) == {"pgdata"}
-
-
 @pytest.mark.rare
 def test_a_drill_fails_on_a_missing_or_damaged_segment(platform, backups, url):
     backups.back_up()

@@ -6,13 +6,16 @@ from __future__ import annotations
 import io
 import os
 import tarfile
+import types
 import zipfile
 
 import pytest
+from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker, tree
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import assets, overlay, volumes
-from ansible_collections.novacorrente.platform.plugins.module_utils._release.from_image import with_entry
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.from_image import FromImage, with_entry
+from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 
 ME = tree.Owner(os.getuid(), os.getgid())
 
@@ -143,6 +146,27 @@ def test_a_volume_is_there_whole_or_not_at_all_and_nothing_leaves_it(tmp_path):
         "outside",
     ]
     assert (directory / "a/b").stat().st_mode & 0o7777 == 0o755
+
+
+@pytest.mark.parametrize(("kind", "source"), [("volume", "running"), ("bind", "web.image")])
+def test_a_new_volume_gets_the_files_of_the_anonymous_one_of_format_2(tmp_path, monkeypatch, kind, source):
+    for name in ("running", "web.image"):
+        (tmp_path / name / "data").mkdir(parents=True)
+        (tmp_path / name / "data/notes").write_text(name)
+    script = f"""#!/bin/sh
+    case $1 in
+      inspect) echo '[{{"Type": "{kind}", "Destination": "/data"}}]' ;;
+      cp) tar -c -C "{tmp_path}/${{3%:*}}" data ;;
+    esac
+    """
+    write_files(tmp_path, {"bin/docker": script})
+    monkeypatch.setenv("PATH", str(tmp_path / "bin"), prepend=":")
+    releases = Releases(str(tmp_path / "root"), "web")
+    engine = types.SimpleNamespace(containers=lambda: [types.SimpleNamespace(name="running", slot="a")])
+    wanted = {"image": "web@sha256:1", "volumes": [{"directory": "web/data/own", "path": "/data"}]}
+    wanted.update(as_root=False, open_volumes=False, user="", assets=False)
+    FromImage(wanted, releases, engine, ME).provide("1")
+    assert (tmp_path / "root/web/data/own/notes").read_text() == source
 
 
 @pytest.mark.parametrize(
