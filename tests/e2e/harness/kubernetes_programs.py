@@ -28,10 +28,10 @@ class Compiled(t.NamedTuple):
 
 COMPILED = {
     "metrics-server": Compiled("sigs.k8s.io/metrics-server@v0.8.0", "./cmd/metrics-server", 3),
-    "keda-operator": Compiled(KEDA, "./cmd/operator", 7),
+    "keda-operator": Compiled(KEDA, "./cmd/operator", 6),
     "keda-adapter": Compiled(KEDA, "./cmd/adapter", 1),
     # Only its firewall runs. kube-network-policies would need queues in nftables, which not every kernel has.
-    "kube-router": Compiled("github.com/cloudnativelabs/kube-router/v2@v2.1.0", "./cmd/kube-router", 2),
+    "kube-router": Compiled("github.com/cloudnativelabs/kube-router/v2@v2.1.0", "./cmd/kube-router", 1),
     "metallb-controller": Compiled(METALLB, "./controller", 2),
     "metallb-speaker": Compiled(METALLB, "./speaker", 1),
 }
