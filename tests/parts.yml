@@ -125,6 +125,11 @@ six-stores:
   minutes: 9
   paths: [programs/backup, programs/backup_base, programs/minio, programs/mongodb, programs/neo4j, programs/postgresql,
           programs/redis, programs/volumes]
+frozen:
+  run: tools/check-servers -n 2 tests/frozen
+  lane: beside
+  minutes: 6
+  paths: [playbooks, plugins, programs, roles, tests/standins]
 
 browser:
   # Chromium aborts its requests whenever a container's network interface appears, so nothing runs beside it.

@@ -163,7 +163,7 @@ def test_the_stated_minutes_fit_the_budget(rare):
 
 def test_each_promise_names_a_test_that_exists():
     page = (REPOSITORY / "docs/reference/testing.md").read_text()
-    named = re.findall(r"`((?:unit|integration|e2e)/[\w/]+\.py)(?:::(\w+))?`", page)
+    named = re.findall(r"`((?:unit|integration|e2e|frozen)/[\w/]+\.py)(?:::(\w+))?`", page)
     assert len(named) > 80
     for file, name in named:
         assert re.search(rf"def {name or 'test_'}", (REPOSITORY / "tests" / file).read_text()), (file, name)

@@ -60,12 +60,6 @@ def outsider() -> t.Iterator[str]:
         docker("rm", "--force", "--volumes", made)
 
 
-def recreate() -> None:
-    """Replace the lab's hosts by empty ones. Secrets and the CA stay."""
-    remove(present())
-    support.succeed("fresh-hosts", playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))
-
-
 def play(hosts: t.Mapping[str, int], **variables: t.Any) -> None:
     given = json.dumps({"lab_hosts": dict(hosts), "lab_add_only": True, **variables})
     support.succeed("more-hosts", "-e", given, playbook="playbooks/lab.yml", inventory=pathlib.Path("localhost,"))

@@ -5,12 +5,8 @@ from __future__ import annotations
 
 import datetime
 import json
-import shlex
 import time
-import typing as t
 
-import minio
-import urllib3
 
 from harness import support
 
@@ -33,29 +29,6 @@ def program(*arguments: str, before: str = "", timeout: int = 300) -> tuple[int,
     out = support.ssh(keeper(), f"{before} platform-backup {' '.join(arguments)} 2>&1; echo $?", timeout=timeout)
     said, _, code = out.rstrip().rpartition("\n")
     return int(code), said
-
-
-class Store(t.NamedTuple):
-    """A deployment of MinIO, and a key to all that it holds."""
-
-    endpoint: str
-    access_key: str
-    secret_key: str
-
-    def client(self) -> minio.Minio:
-        trust = urllib3.PoolManager(cert_reqs="CERT_REQUIRED", ca_certs=support.ca_file())
-        return minio.Minio(self.endpoint, self.access_key, self.secret_key, http_client=trust)
-
-
-def own_store() -> minio.Minio:
-    return Store(f"{support.address(support.group('minio')[0])}:9000", "platform-root", support.secrets()["minio_root_password"]).client()
-
-
-def queue(command: str) -> list[str]:
-    """The answer of the first member of Redis' queue that takes a command. Its port is closed to this machine."""
-    members = support.group("redis")
-    ask = " || ".join(f"cli admin {support.address(host)} 6380 {command}" for host in members)
-    return support.ssh(members[0], f"docker exec redis-queue-1 sh -c {shlex.quote(f'. /etc/platform/lib.sh; {ask}')}").split()
 
 
 def recovery_point(tier: str) -> float:
