@@ -7,7 +7,6 @@ import datetime
 import json
 import time
 
-
 from harness import support
 
 
