@@ -8,14 +8,14 @@ import pytest
 pytestmark = pytest.mark.long
 
 
-def greeting(notes):
-    return notes.site.run_in("other", "printenv", "GREETING")[1]
+def deployed_by(notes):
+    return notes.site.run_in("other", "printenv", "DEPLOYED_BY")[1]
 
 
 def test_a_stale_clone_rolls_nothing_back(notes):
     notes.machine.succeed("git", "config", "user.name", "Ana")
     bea = notes.clone("Bea")
-    notes.edit(lambda apps: apps["other"]["env"].update(GREETING="first"))
+    notes.edit(lambda apps: apps["other"]["env"].update(DEPLOYED_BY="first"))
     notes.machine.commit(notes.directory)
     notes.corrente("deploy", "other")
     running = notes.containers()
@@ -25,8 +25,8 @@ def test_a_stale_clone_rolls_nothing_back(notes):
 
 
 def test_the_steps_of_the_workflows_deploy_and_roll_back_from_a_fresh_checkout(notes):
-    before = greeting(notes)
-    notes.edit(lambda apps: apps["other"]["env"].update(GREETING="second"))
+    before = deployed_by(notes)
+    notes.edit(lambda apps: apps["other"]["env"].update(DEPLOYED_BY="second"))
     notes.machine.commit(notes.directory)
     runner = notes.clone("Runner")
     job = {
@@ -36,6 +36,6 @@ def test_the_steps_of_the_workflows_deploy_and_roll_back_from_a_fresh_checkout(n
         "VAULT_PASSWORD": notes.machine.password_file.read_text(),
     }
     runner.project.run("tools/ci", "deploy", "prod", **job)
-    assert greeting(notes) == "second"
+    assert deployed_by(notes) == "second"
     runner.project.run("tools/ci", "rollback", "prod", TIER="other", **job)
-    assert greeting(notes) == before
+    assert deployed_by(notes) == before
