@@ -14,14 +14,15 @@ journey:
   minutes: 11
   paths: [cli, playbooks, plugins, programs, roles, images, tests/images, tests/e2e/harness]
 commands:
-  run: pytest tests/e2e/one_host/test_commands.py tests/e2e/one_host/test_team.py tests/e2e/one_host/test_removal.py
+  run: >-
+    pytest tests/e2e/one_host/test_commands.py tests/e2e/one_host/test_kept_files.py tests/e2e/one_host/test_team.py
+    tests/e2e/one_host/test_removal.py
   lane: one-host
   minutes: 11
   paths: [cli, programs/ops, programs/ops_base, docs/guides/dump-and-import.md, "plugins/*/_host", playbooks/remove.yml,
           playbooks/db_import.yml, "plugins/*/_rollout/sequences/data_import.py", "plugins/*/_state", roles/init]
 data:
-  run: >-
-    pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_kept_files.py tests/e2e/one_host/test_data.py
+  run: pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_data.py
   lane: one-host
   minutes: 12
   paths: ["plugins/*/_rollout", "plugins/*/_backup", playbooks, roles/rollout, roles/backup, programs/backup,

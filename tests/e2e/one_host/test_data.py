@@ -20,6 +20,10 @@ if __name__ == "__main__":
 ROLLBACK = pages.command("docs/guides/roll-back-with-data.md", "--with-data").replace("shop", "web")
 
 
+def prepare(notes):
+    """It only asks for the shared deployment. Until that has applied the short waits, each release runs site.yml."""
+
+
 def state(notes):
     found = {store: sorted(names) for store, names in notes.stored().items()}
     found["table"] = notes.sql(b"COPY (SELECT to_json(notes) FROM notes ORDER BY name) TO STDOUT;")
@@ -87,6 +91,8 @@ def test_a_rollback_brings_back_the_data_and_its_printed_command_the_newer_write
 def test_a_changed_name_is_refused_and_a_rename_keeps_all_data(notes):
     def rename(apps):
         apps["shop"] = apps.pop("web")
+        # It no longer shares a database with the worker.
+        apps["shop"]["uses"] = {"postgresql": {}, "redis": {"channels": "shared"}}
         apps["worker"]["volumes"]["files"]["from"] = "shop"
 
     notes.commit()
