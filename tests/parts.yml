@@ -20,13 +20,14 @@ commands:
   lane: one-host
   minutes: 11
   paths: [cli, programs/ops, programs/ops_base, docs/guides/dump-and-import.md, "plugins/*/_host", playbooks/remove.yml,
-          playbooks/db_import.yml, "plugins/*/_rollout/sequences/data_import.py", "plugins/*/_state", roles/init]
+          playbooks/db_import.yml, "plugins/*/_rollout/sequences/data_import.py", "plugins/*/_state", roles/init,
+          "plugins/*/_release"]
 data:
   run: pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_data.py
   lane: one-host
   minutes: 12
   paths: ["plugins/*/_rollout", "plugins/*/_backup", playbooks, roles/rollout, roles/backup, programs/backup,
-          programs/volumes, cli/corrente/commands/recover.py, docs/guides/roll-back-with-data.md, "plugins/*/_release"]
+          programs/volumes, cli/corrente/commands/recover.py, docs/guides/roll-back-with-data.md]
 applications:
   run: >-
     pytest tests/e2e/one_host/test_people.py tests/e2e/one_host/test_added_service.py tests/e2e/one_host/test_copies.py

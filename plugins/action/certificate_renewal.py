@@ -60,7 +60,8 @@ class Reserve:
             if pem and row["reserve"] and lifetimes["reserve_days"] and issued_by(load_first(pem, row["path"]), self.ca):
                 days = leaf_days(row, lifetimes["days"], int(lifetimes["spread_days"]), lifetimes["reserve_days"])
                 name = os.path.basename(row["path"]).removesuffix(".pem")
-                terms = Terms(days, host_renew_days(row, lifetimes["renew_days"]), lifetimes["reserve_days"], row["restart"])
+                renew_days = host_renew_days(row, lifetimes["renew_days"])
+                terms = Terms(days, renew_days, lifetimes["reserve_days"], row["restart"])
                 self.files[identity_of(load_first(pem, row["path"]))] = (name, pem, terms)
 
     def wanted(self) -> Values:

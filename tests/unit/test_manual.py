@@ -66,7 +66,8 @@ def test_a_missing_file_or_heading_is_a_broken_link(tmp_path: pathlib.Path) -> N
 
 
 def test_an_exercise_stops_a_tier_on_a_host_that_has_it() -> None:
-    stopped = re.findall(r"novacorrente-lab-(\w+) .*novacorrente\.tier=(\w+)", (ROOT / "docs/guides/lab.md").read_text())
+    page = (ROOT / "docs/guides/lab.md").read_text()
+    stopped = re.findall(r"novacorrente-lab-(\w+) .*novacorrente\.tier=(\w+)", page)
     assert stopped and [(host, tier) for host, tier in stopped if host not in inventory()[0][tier]] == []
 
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The first `corrente deploy` of a new host is killed and loses power while it installs packages, and the next one finishes it."""
+"""The first `corrente deploy` of a new host is killed and loses power among its packages. The next finishes it."""
 
 import os
 import signal
