@@ -11,7 +11,7 @@
 journey:
   run: pytest tests/e2e/journey
   lane: one-host
-  minutes: 11
+  minutes: 12
   paths: [cli, playbooks, plugins, programs, roles, images, tests/images, tests/e2e/harness]
 commands:
   run: >-
@@ -60,7 +60,7 @@ unit:
 integration:
   run: make integration
   lane: beside
-  minutes: 8
+  minutes: 17
   paths: [cli, playbooks, plugins, programs, roles, inventories, docs/runbooks, tests/integration, tests/standins, tools]
 servers-plugins:
   run: tools/check-servers -n 2 tests/integration/plugins
@@ -113,7 +113,7 @@ images:
 molecule:
   run: make molecule-quick
   lane: beside
-  minutes: 4
+  minutes: 2
   paths: [molecule, roles/mongodb, roles/lab, "plugins/*/_mongodb", "plugins/*/_lab"]
 tutorial:
   run: pytest tests/e2e/manual/test_tutorial.py
@@ -156,7 +156,7 @@ kubernetes:
   # It starts from the snapshot that `owner` has saved after the first deployment.
   run: pytest tests/e2e/three_hosts/test_kubernetes.py
   lane: alone
-  minutes: 15
+  minutes: 20
   paths: [inventories/kubernetes.yml, roles/api, roles/worker, roles/app_kubernetes, "plugins/*/_kubernetes"]
 
 # The rare parts.

@@ -39,7 +39,7 @@ def images():
 
 
 def neighbours():
-    python = {"image": app_images.reference("visits:1"), "entrypoint": ["python"], "stop_seconds": 1}
+    python = {"image": app_images.reference("visits:1"), "entrypoint": ["python"], "writable": ["/data"]}
     caller = {**WAITS, "stop_seconds": 1, "env": {"PAGE": "${page.url}"}}
     pod = {**SMALL, **caller, "image": "{{ platform_images.postgresql }}", "uses": ["postgresql", "page"]}
     return {
