@@ -35,7 +35,8 @@ breaking_changes:
   - >-
     A store or volume with known data no longer starts empty. Run the printed recovery, or give ``--leave-data``.
   - >-
-    Removing an application needs a confirmation, ``--remove NAME`` or ``remove_apps``.
+    Removing an application needs a confirmation, ``--remove NAME`` or ``remove_apps``. To move one from the edge to
+    a Gateway under its own name, accept ``KUBERNETES_LEAVES_EDGE``.
   - >-
     Deleting the entry of a database or MinIO user removes that user, and keeps its data.
     ``awx.yml`` deletes only the users of its own

@@ -17,7 +17,7 @@ Values = t.Mapping[str, t.Any]
 Running = t.Mapping[str, t.Mapping[str, Values]]
 # Records by application. Each also has its `hosts`, `stops_first`, whether its image is known (`has_image`), and by
 # tier the number of a numbered database with the key that sets it (`numbers`). `per_host` has the volumes of which
-# each host may have its own.
+# each host may have its own. One that is `at_gateway` has its routes in a cluster, and none at the edge.
 Wanted = t.Mapping[str, Values]
 CODE = "APP_DATA_LEFT"
 

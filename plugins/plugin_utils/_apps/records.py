@@ -153,4 +153,6 @@ def wanted_of(
     stops_first = app["strategy"] == "stop_first"
     more = {"hosts": hosts, "stops_first": stops_first, "has_image": declared is not None, "numbers": numbers}
     more["per_host"] = [f"{app['data_name']}/{name}" for name, volume in app["volumes"].items() if volume["per_host"]]
+    remote = catalog[app["name"]]["remote"]
+    more["at_gateway"] = bool(app["routes"] and remote and not remote["port"])
     return {**record, **more, "is_preset": catalog[app["name"]]["example"]}

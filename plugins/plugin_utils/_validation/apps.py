@@ -26,6 +26,7 @@ from .._kubernetes.releases import api_of
 from . import kubernetes, unsafe
 from .findings import Findings
 from .images_fetch import RegistryAccess, registry_presence
+from .kubernetes_network import LEAVES_EDGE
 from .wording import show
 
 # The variables of a host, with the defaults that the role app has.
@@ -115,7 +116,12 @@ def check_data(findings: Findings, wanted: ownership.Wanted, answers: ownership.
     running = {host: answer["applications"]["apps"] for host, answer in answers.items() if "applications" in answer}
     for problem, host in ownership.problems(running, wanted, allowed):
         report(findings, problem, [host])
-    for host in running:
+    for host, apps in running.items():
+        for name in sorted(wanted.keys() & apps.keys()):
+            if wanted[name].get("at_gateway") and apps[name].get("routes"):
+                cause = "would be served only at a Gateway, and the edge would answer its visitors with 404"
+                code, accepted = "KUBERNETES_LEAVES_EDGE", "a new entry for the Gateway"
+                report(findings, spec.AppProblem(name, "", None, cause, accepted, code, fix=LEAVES_EDGE), [host])
         for name in sorted(wanted.keys() & answers[host]["applications"].get("tiers", ())):
             # A preset keeps the accounts that its role had.
             if wanted[name].get("is_preset"):

@@ -155,6 +155,7 @@ CODES: dict[str, Code] = {
     "KUBERNETES_VERSION": Code(ERROR, False, "A cluster is older than the platform supports."),
     "KUBERNETES_API_MISSING": Code(ERROR, False, "A cluster does not serve the metrics, KEDA or the Gateway API that an application needs."),
     "KUBERNETES_GATEWAY": Code(ERROR, False, "A cluster does not have the Gateway or the listener that the inventory names."),
+    "KUBERNETES_LEAVES_EDGE": _decision(True, "The edge would stop serving an application that moves to a Gateway."),
     "KUBERNETES_PLAIN_HTTP": _decision(True, "Routes may attach to a listener without TLS."),
     "KUBERNETES_PUBLIC_SERVICE": _decision(True, "An existing load balancer was not made internal."),
     "KUBERNETES_FIXED_NODES": Code(WARNING, True, "The edge depends on nodes that the cluster may replace."),

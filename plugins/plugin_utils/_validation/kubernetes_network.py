@@ -22,6 +22,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.
 
 # In the versions of EKS and GKE. Both replace their nodes, and pass on the pods' own addresses.
 MANAGED = re.compile(r"-eks-|-gke\.")
+LEAVES_EDGE = (
+    "Add a second entry with another name for the Gateway, change DNS, and then remove the old entry. "
+    "To move in one step, with an outage until DNS has changed, add KUBERNETES_LEAVES_EDGE to platform_accept_risks."
+)
 
 
 class Fault(t.NamedTuple):
@@ -45,6 +49,15 @@ def gateway_faults(api: Api, cluster: Cluster) -> t.Iterator[Fault]:
     elif not gateway["listeners"]:
         text = f"shows no HTTPS listener at the {name}, so routes attach to all listeners, also those without TLS"
         yield Fault("KUBERNETES_PLAIN_HTTP", text, "Name the right ones in gateway.listeners.", "gateway")
+
+
+def moves_from_edge(api: Api, apps: t.Sequence[App]) -> t.Iterator[Fault]:
+    """Finds the applications of a cluster with a Gateway whose Service still receives the edge's requests."""
+    for app in apps:
+        service = api.get("Service", name_of(app["name"])) if app["routes"] else None
+        if service and service["spec"]["type"] != "ClusterIP":
+            text = f"would serve {app['name']} only at its Gateway, and the edge would answer its visitors with 404"
+            yield Fault("KUBERNETES_LEAVES_EDGE", text, LEAVES_EDGE, "gateway")
 
 
 def service_faults(api: Api, cluster: Cluster, app: App, managed: bool) -> t.Iterator[Fault]:
@@ -83,5 +96,6 @@ def faults(api: Api, cluster: Cluster, apps: t.Sequence[App], version: str) -> t
             yield from service_faults(api, cluster, app, managed)
     elif any(app["routes"] for app in apps):
         yield from gateway_faults(api, cluster)
+        yield from moves_from_edge(api, apps)
     if managed and any(app["uses"] for app in apps):
         yield from source_faults(api, cluster)

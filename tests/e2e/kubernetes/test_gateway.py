@@ -18,6 +18,11 @@ def apps(**keys):
     return {"httpbin": lab.httpbin("2.18.3", routes=["/", {"host": OTHER}], metrics="/uuid", replicas=1, **keys)}
 
 
+def move(log, *arguments, **options):
+    risks = '{"platform_accept_risks": ["POSTGRESQL_TOO_FEW_MEMBERS", "KUBERNETES_LEAVES_EDGE"]}'
+    return lab.deploy(log, apps(), "-e", risks, *arguments, **options)
+
+
 def status(path, scheme="https", host=""):
     url = f"{scheme}://{lab.address('node1')}:{controllers.HTTPS if scheme == 'https' else controllers.HTTP}{path}"
     return int(lab.on("host1", f"curl -sk -m 10 -o /dev/null -w '%{{http_code}}' -H 'Host: {host or support.domain()}' {url}"))
@@ -39,14 +44,15 @@ def test_a_mistyped_gateway_stops_the_move_and_the_hosts_keep_serving():
         refused = lab.deploy("gateway-refused", apps(), cluster={**lab.CLUSTER, **mistyped})
         # A deployer cannot read Gateways, so it has to name the listeners, and only the gate can tell.
         deployer = {**lab.as_account("platform-deployer"), "gateway": {**mistyped["gateway"], "listeners": ["secure"]}}
-        stopped = [lab.deploy(f"gateway-stopped-{n}", apps(), "-e", "rollout_gate_deadline=20", cluster=deployer) for n in (1, 2)]
+        stopped = [move(f"gateway-stopped-{n}", "-e", "rollout_gate_deadline=20", cluster=deployer) for n in (1, 2)]
     seen.assert_none_failed("mistyped Gateway")
     assert refused.code != 0 and "KUBERNETES_GATEWAY" in refused.text and "nothing has been changed" in refused.text
+    assert "KUBERNETES_LEAVES_EDGE" in refused.text
     assert [run.code != 0 and "KUBERNETES_ROUTE" in run.text for run in stopped] == [True, True]
 
 
 def test_the_gateway_serves_it_only_with_tls_and_without_its_metrics():
-    lab.succeeded(lab.deploy("gateway", apps(), cluster={**lab.CLUSTER, "gateway": controllers.GATEWAY}))
+    lab.succeeded(move("gateway", cluster={**lab.CLUSTER, "gateway": controllers.GATEWAY}))
     assert [status("/get"), status("/get", host=OTHER), status("/get", "http")] == [200, 200, 404]
     assert status("/uuid") >= 500 and status("/%75uid") >= 400
     assert [host for host in lab.HOSTS if "httpbin" in lab.on(host, "docker ps --all")] == []

@@ -76,16 +76,17 @@ def extended(
     for kind in [kind for kind, asked in plan["session_kinds"].items() if asked["app"] in unwatched]:
         for table in ("session_kinds", "rates", "budget", "limits", "through"):
             del plan[table][kind]
+    at_edge = {name: record["routes"] for name, record in wanted.items() if not record.get("at_gateway")}
     for name in dict.fromkeys([*kinds, *old, *plan["new"]]) if plan["edges"] else ():
-        if name in stranded and name not in held and name in wanted:
-            plan["afterwards"] += rows_of((), wanted[name]["routes"])[1]
+        if name in stranded and name not in held:
+            plan["afterwards"] += rows_of((), at_edge.get(name, ()))[1]
         if name in unwatched:
             for table in ("http", "rates", "budget", "limits", "through"):
                 plan[table].pop(kinds.get(name), None)
             continue
         if name not in old and name not in plan["new"]:
             continue
-        rows, late = rows_of(old.get(name, ()), wanted[name]["routes"] if name in wanted else ())
+        rows, late = rows_of(old.get(name, ()), at_edge.get(name, ()))
         plan["afterwards"] += late
         if rows:
             plan["http"][kinds.get(name) or add_kind(plan, name)] = rows

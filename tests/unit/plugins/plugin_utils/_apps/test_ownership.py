@@ -9,13 +9,15 @@ import pytest
 from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import applications
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import left_data, leftovers, numbered, ownership, records, relatives, spec
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import left_data, leftovers, numbered, ownership, records, relatives, spec, target
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup import holds
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.probes import probe_plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory import watched_routes
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.apps import check_data
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 
 GROUPS = {name: ["a"] for name in ("all", "app", "edge", "redis", "postgresql", "mongodb", "minio")} | {"far": ["b"]}
 USES = {"postgresql": {}, "mongodb": {}, "s3": {}, "redis": {}}
@@ -276,3 +278,16 @@ def test_the_probe_asks_every_route_that_is_served_before_or_after():
     assert watched(one, {"shop": WEB}, new=["shop"]) == ([f"{root} or shop shop.example/"], [])
     assert watched(one, one, domain="new.example") == ([f"{root} or web new.example/"], [])
     assert watched(one, one, held=["web"]) == ([], [])
+
+
+def test_a_move_from_the_edge_to_a_gateway_is_refused_and_its_routes_leave_the_probe():
+    plain = {"image": "r/shop:1", "port": 80, "routes": ["/"]}
+    before, entry = wanted({"web": {**plain, "hosts": "app"}}), {**plain, "kubernetes": "far"}
+    clusters = {"far": target.cluster_of("far", {"gateway": {"name": "public"}}, "platform")}
+    catalog, _problems = with_applications(own_sources(), {"web": entry}, APP_ROLE, GROUPS, {}, "", flags, clusters)
+    after = {"web": records.wanted_of(spec.parse("web", entry)[0], catalog, bool, (), "shop.example")}
+    for running, codes in ((before, ["KUBERNETES_LEAVES_EDGE"]), ({}, [])):
+        check_data(findings := Findings(), after, {"a": {"applications": {"apps": running}}}, [])
+        assert findings.codes() == codes
+    plan = watched_routes.extended(probe_plan(catalog, {}, {}, {}), {"a": before}, after, ())
+    assert [row.get("leaving") for row in plan["http"]["web"]] == [True] and not plan["afterwards"]

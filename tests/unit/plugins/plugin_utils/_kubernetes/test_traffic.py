@@ -140,3 +140,10 @@ def test_pods_do_not_require_a_certificate_that_the_edge_lacks(present, trusted,
 def test_the_edge_s_certificate_depends_on_the_secret_alone():
     first, again, other = (client_certificate.public(seed, "edge") for seed in "aab")
     assert first == again != other and "PRIVATE" not in first
+
+
+@pytest.mark.parametrize(("kind", "found"), [("NodePort", ["LEAVES_EDGE"]), ("ClusterIP", [])])
+def test_an_application_that_the_edge_serves_does_not_move_to_a_gateway_unasked(kind, found, monkeypatch):
+    api = Gateways(["https"])
+    monkeypatch.setattr(api, "get", lambda *_names: {"spec": {"type": kind}})
+    assert codes(api, with_gateway(), application()) == found
