@@ -22,7 +22,6 @@ tags:
   - nginx
   - backup
 dependencies:
-  ansible.posix: ">=2.0.0"
   community.crypto: ">=3.0.0"
   community.docker: ">=4.0.0"
   community.general: ">=11.0.0"
@@ -47,7 +46,6 @@ build_ignore:
   - "*.tar.gz"
   - Makefile
   - ansible.cfg
-  - apps
   - cli
   - collections
   - examples/pipeline/source

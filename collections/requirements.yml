@@ -3,8 +3,6 @@
 collections:
   - name: .
     type: dir
-  - name: ansible.posix
-    version: ">=2.0.0,<3.0.0"
   - name: community.crypto
     version: ">=3.0.0,<4.0.0"
   - name: community.docker

@@ -5,7 +5,6 @@
 #   ansible-playbook playbooks/backup.yml -i inventories/prod -e tier=mongodb
 # Options:
 # - `tier`: the tiers to back up, separated by commas. `volumes` stands for those of all applications. Default: all.
-#   `backup_tier` is an alias.
 - name: Find out whether a host is off
   import_playbook: internal/roll_call.yml
 
@@ -26,7 +25,7 @@
 
     - name: Make the backups
       ansible.builtin.command:
-        argv: "{{ ['platform-backup', 'run'] + (backup_tier | default(tier | default(''), true) | split(',') | select | list) }}"
+        argv: "{{ ['platform-backup', 'run'] + (tier | default('') | split(',') | select | list) }}"
       register: backup_made
       changed_when: true
       # A store that was not backed up is reported below, after those that were.

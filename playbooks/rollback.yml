@@ -7,7 +7,6 @@
 #
 # Options:
 # - `tier`: a tier or an application. Default: the whole platform.
-#   `rollback_tier` is an alias.
 # - `rollback_to`: the name of an earlier rollout, its last four characters, or the tag of its image. `corrente releases` lists them.
 # - `rollback_failed_only`: with `true`, roll back only if a failed rollout has left a member on a release that has not passed its final gate.
 # - `rollback_reminder`: `false` leaves out the reminder to change the inventory. `corrente rollback` changes it itself.
@@ -20,7 +19,7 @@
   import_playbook: internal/run.yml
   vars:
     rollout_sequence: rollback
-    rollout_only: "{{ rollback_tier | default(tier | default(''), true) }}"
+    rollout_only: "{{ tier | default('') }}"
 
 - name: Remind the operator to correct the inventory
   hosts: all

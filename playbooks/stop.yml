@@ -6,7 +6,6 @@
 #
 # Options:
 # - `tier` (required): tiers or applications, separated by commas, or `all`.
-#   `stop_tier` is an alias.
 # - `stop_confirm` (required): the value of `platform_name`.
 - name: Check the inventory
   import_playbook: internal/begin.yml
@@ -16,7 +15,7 @@
   gather_facts: false
   any_errors_fatal: true
   vars:
-    stop_problems: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier | default(tier | default(''), true)).problems }}"
+    stop_problems: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=tier | default('')).problems }}"
     stop_name: "{{ platform_name | default('novacorrente') }}"
   tasks:
     - name: Refuse unknown tiers and a missing confirmation
@@ -43,7 +42,7 @@
           vars:
             stop_members: ["{{ stop_member }}"]
           loop_control: {loop_var: stop_member}
-          loop: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=stop_tier | default(tier | default(''), true)).tiers }}"
+          loop: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=tier | default('')).tiers }}"
       rescue:
         - name: Note the failure
           ansible.builtin.set_fact:

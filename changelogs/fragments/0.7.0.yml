@@ -70,6 +70,19 @@ breaking_changes:
     --new-vault-password-file``, and name that file in ``tools/vault-password``.
   - >-
     The runbooks have moved. The links in alerts work again after the next deployment.
+removed_features:
+  - >-
+    The options ``rollback_tier``, ``backup_tier`` and ``stop_tier``. Give ``tier``, update the project's workflows, and
+    run ``awx.yml``.
+  - >-
+    ``host_operators``, ``platform_alert_url``, a finding's key ``mend``, and the link ``apps``. Use
+    ``platform_people``, a channel with ``rollouts: true``, ``fix``, and ``examples/pipeline/source``.
+  - >-
+    The application names ``logsearch``, ``tracestore`` and ``volume_backup``. Run ``corrente rename`` before you
+    upgrade.
+  - >-
+    The module ``alert_mail``, the lookup ``fast_path``, and the filters ``app_leftovers``, ``option_problems`` and
+    ``rollback_set``. ``ansible.posix`` is no longer installed with the collection.
 security_fixes:
   - >-
     Builds could put ignored ``.env`` files, dumps and keys into images. Run ``corrente deploy --rebuild``.

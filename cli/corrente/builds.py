@@ -83,7 +83,7 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
             built[name] = inventory.application(name, "image").get("image")
             update += [name] if rebuild else []
         elif str(inventory.value("registry_sources", {}).get(name)).startswith("build:"):
-            # As earlier releases of `init` wrote it. The lock file does not tell whether its files have changed.
+            # The lock file does not tell whether the files of such a source have changed.
             (update if rebuild else again).append(name)
         elif source := images.described_source(inventory, name):
             built[name] = inventory.application(name, "image")["image"]

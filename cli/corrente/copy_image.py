@@ -78,7 +78,6 @@ def build_of(inventory: Inventory, app: str) -> tuple[str, Build | None]:
             return name, source_builds(inventory.value("registry_sources"))[name]
     except ImageError as error:
         raise Failure(str(error), "Nothing was changed.") from None
-    # As earlier releases of `init` wrote it.
     kind, _colon, context = str(inventory.value("registry_sources", {}).get(app)).partition(":")
     return app, Build(context) if kind == "build" and context else None
 

@@ -13,7 +13,7 @@ import typing as t
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import join
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of, leftovers, with_leftovers
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of, with_leftovers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.findings import findings_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import notification_differs, objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.settings import completed
@@ -52,10 +52,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._postgresql.
 
 def alert_routing(catalog: t.Any, *, channels: t.Any, oncall: t.Any, heartbeat: str) -> dict[str, t.Any]:
     return configuration(catalog, plain(channels), plain(oncall), heartbeat, datetime.datetime.now(datetime.UTC).year)
-
-
-def app_leftovers(catalog: t.Any, hostvars: t.Any) -> dict[str, dict[str, list[str]]]:
-    return leftovers(catalog, {host: fact_of(hostvars[host]) for host in hostvars})
 
 
 def awx_objects(
@@ -197,7 +193,6 @@ class FilterModule:
         return {
             "addresses": addresses,
             "alert_routing": alert_routing,
-            "app_leftovers": app_leftovers,
             "audit_report": audit_report,
             "audit_targets": audit_targets,
             "awx_notification_differs": notification_differs,

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters that plan a rollout or a rollback. Each is documented in the YAML file of its name."""
+"""The filters that plan a rollout. Each is documented in the YAML file of its name."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.des
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.members import collected
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.rollback import rollback_set
 
 
 def rollout_members(tiers: t.Any, groups: t.Any, hostvars: t.Any, acts_on: t.Any = None) -> dict[str, t.Any]:
@@ -41,7 +40,6 @@ def rollout_plan(
 class FilterModule:
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {
-            "rollback_set": rollback_set,
             "rollout_members": rollout_members,
             "rollout_plan": rollout_plan,
         }

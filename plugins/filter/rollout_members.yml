@@ -9,7 +9,7 @@ DOCUMENTATION:
   author:
     - Nova Corrente platform team (@novacorrente)
   description:
-    - Gathers the fact C(<tier>_release) of all members, for the filters that plan a rollout or a rollback.
+    - Gathers the fact C(<tier>_release) of all members, for the filter that plans a rollout.
   positional: groups, hostvars, acts_on
   options:
     _input:
@@ -34,13 +34,11 @@ DOCUMENTATION:
   seealso:
     - plugin: novacorrente.platform.rollout_plan
       plugin_type: filter
-    - plugin: novacorrente.platform.rollback_set
-      plugin_type: filter
 
 EXAMPLES: |
-  - name: Show what a rollback would bring back
+  - name: Show what the members run
     ansible.builtin.debug:
-      msg: "{{ ['api', 'worker'] | novacorrente.platform.rollout_members(groups, hostvars) | novacorrente.platform.rollback_set }}"
+      msg: "{{ ['api', 'worker'] | novacorrente.platform.rollout_members(groups, hostvars) }}"
 
 RETURN:
   _value:

@@ -56,7 +56,7 @@ DOCUMENTATION:
       type: dict
       version_added: 0.3.0
   seealso:
-    - plugin: novacorrente.platform.rollback_set
+    - plugin: novacorrente.platform.rollout_members
       plugin_type: filter
 
 EXAMPLES: |

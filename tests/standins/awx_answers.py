@@ -7,8 +7,8 @@ from awx_jobs import DATA, SURVEYS, Values
 
 ANSWERS: Values = {
     **{name: "platform-prod" for name in DATA["__awx_questions"] if name.endswith("_confirm")},
-    **dict.fromkeys(("tier", "platform_restart", "rollback_tier", "rollback_app", "db_import_app"), "web"),
-    **dict.fromkeys(("backup_tier", "restore_tier", "stop_tier", "db_import_service"), "mongodb"),
+    **dict.fromkeys(("tier", "platform_restart", "rollback_app", "db_import_app"), "web"),
+    **dict.fromkeys(("restore_tier", "db_import_service"), "mongodb"),
     **dict.fromkeys(("maintenance_hosts", "gate_target", "gate_from", "db_import_host", "remove_host"), "node1"),
     **dict.fromkeys(("neo4j_rebuild_member", "neo4j_rebuild_from"), "node1"),
     **dict.fromkeys(("ca_rotation_pause", "neo4j_rebuild_outage", "scan_only_with_gate", "gate_wait"), "true"),

@@ -86,7 +86,7 @@ def test_the_output_of_an_application_is_inert_and_has_no_secret(show):
 
 
 def in_a_notification(said):
-    variables = {"platform_name": "a", "platform_alert_url": "http://127.0.0.1/"}
+    variables = {"platform_name": "a", "prometheus_channels": [{"webhook": "http://127.0.0.1/", "rollouts": True}]}
     with mock.patch.object(notifications, "send_post") as post:
         notifications.send(variables, "run", "failed", said)
     return json.loads(post.call_args.args[0].body)["text"]

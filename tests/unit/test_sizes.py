@@ -94,7 +94,7 @@ def test_a_kernel_that_takes_more_memory_does_not_refuse_the_limits():
 
 
 def test_a_host_without_a_recorded_size_is_told_which_to_set():
-    assert "platform_host_memory_mib: 3900" in check_memory(3900, 6464, {})[0]["mend"]
+    assert "platform_host_memory_mib: 3900" in check_memory(3900, 6464, {})[0]["fix"]
 
 
 @pytest.mark.parametrize("role", ["edge", "mongodb", "minio", "neo4j", "redis"])

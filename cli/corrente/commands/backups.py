@@ -79,7 +79,7 @@ def backups_command(project: Project, tiers: tuple[str, ...], app: str | None, n
             raise Failure(f"There is no backup of {name!r}.", f"Accepted is any of {', '.join(stores)}.")
     if now:
         advice = "docs/runbooks/alerts.md#backupfailing says what to do about each cause."
-        playbooks.play(project, "backup", quiet=as_json, advice=advice, backup_tier=",".join(names))
+        playbooks.play(project, "backup", quiet=as_json, advice=advice, **({"tier": ",".join(names)} if names else {}))
         stores = stores_of(project)
     groups = []
     if app is not None or not (names or as_json):

@@ -63,15 +63,15 @@ def scheduler_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
         yield AppProblem(name, key, None, problem, "a scheduler with singleton: true", "APP_SINGLETON", fix=fix)
 
 
-def has_backups(apps: Apps, hosts: Hosts) -> bool:
-    """Tells whether volumes are backed up. An application with the name of that service replaces it."""
-    return volume_backup.NAME in hosts and volume_backup.NAME not in apps
+def has_backups(hosts: Hosts) -> bool:
+    """Tells whether volumes are backed up."""
+    return volume_backup.NAME in hosts
 
 
 def volume_problems(apps: Apps, hosts: Hosts) -> t.Iterator[AppProblem]:
     for app in apps.values():
         for name, volume in app["volumes"].items():
-            yield from backup_problems(app, name, has_backups(apps, hosts))
+            yield from backup_problems(app, name, has_backups(hosts))
             if volume["from"] not in ("", app["name"]):
                 yield from borrowed(app, name, apps, hosts)
             elif len(hosts.get(app["name"], ())) > 1 and not volume["per_host"]:
@@ -116,7 +116,7 @@ def backup_problems(app: App, name: str, backed_up: bool) -> t.Iterator[AppProbl
         yield AppProblem(app["name"], f"{key}.before_backup", None, "never runs with backup: false", accepted)
     elif volume["backup"] and not backed_up and not app["kubernetes"]:
         fix = f"Add the group backup, or write {name}: {{path: {volume['path']}, backup: false}}."
-        accepted = f"a host in the group backup and no application named {volume_backup.NAME}, or backup: false"
+        accepted = "a host in the group backup, or backup: false"
         yield AppProblem(app["name"], key, None, "is not backed up", accepted, "APP_VOLUME_NO_BACKUP", fix=fix)
 
 

@@ -59,9 +59,7 @@ def with_applications(
     kept = [source for source in sources if not presets.is_preset(source)]
     examples = {source.name for source in kept if source.descriptor.get("example")}
     others = build(kept, groups, flags)
-    # These tiers came after a release in which an application could have their names.
-    optional = {source.name for source in kept if (source.descriptor.get("enabled") or {}).get("with_images")}
-    taken = {source.name for source in kept} - examples - (optional - set(others))
+    taken = {volume_backup.NAME, *(source.name for source in kept)} - examples
     by_name = {app["name"]: app for app in apps if app["name"] not in taken}
     orders = calls.orders_of(by_name)
     placed = [{**app, "order": orders[name], "called": any(name in other["uses"] for other in apps)} for name, app in by_name.items()]

@@ -97,7 +97,9 @@ def normalize(variables: dict[str, t.Any], nodes: Nodes) -> list[str]:
             elif isinstance(value, float):
                 doubtful.append(name)
         variables[name] = value
-        if name in options.WITH_DEFAULT and value == "":
+        # A survey of AWX sends a blank answer. In a shell, an empty tier is more likely a variable that was not set.
+        is_blank_answer = name == "tier" and "awx_job_id" in variables
+        if (name in options.WITH_DEFAULT or is_blank_answer) and value == "":
             del variables[name]
     return doubtful
 

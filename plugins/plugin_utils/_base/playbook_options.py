@@ -17,7 +17,7 @@ from ansible.plugins.lookup.inventory_hostnames import LookupModule
 
 # What separates patterns of hosts, but for what is in brackets, as in data[0:1].
 SEPARATORS = re.compile(r"[,:!&]+(?![^[]*\])")
-NAMING_TIERS = ("tier", "rollback_tier", "platform_restart", "deploy_app")
+NAMING_TIERS = ("tier", "platform_restart", "deploy_app")
 CHOICES = {
     "rollout_policy": ["strict", "no_worse", "forced"],
     "maintenance_packages": ["none", "docker", "all"],
@@ -31,12 +31,12 @@ NEVER_EMPTY = ("restore_safety_copy", "rollout_probe", "rollout_keeper")
 TEXTS = (
     "alert_test_only", "forget_data", "leave_data", "resume_apps", "rollback_to", "move_from", "move_via",
     "rollback_app", "rollback_point", "remove_confirm", "remove_apps", "restore_app", "restore_point",
-    *NAMING_TIERS, *PATTERNS, "backup_tier", "contract_confirm", "db_import_app", "db_import_confirm", "db_import_file",
+    *NAMING_TIERS, *PATTERNS, "contract_confirm", "db_import_app", "db_import_confirm", "db_import_file",
     "db_import_from", "db_import_host", "db_import_service", "gate_expect_version", "gate_forced_because", "gate_phase",
     "gate_policy", "images_update", "mongodb_finalize_confirm", "neo4j_rebuild_from", "plan_file",
     "postgresql_upgrade_confirm", "postgresql_upgrade_to", "repair_lock", "restore_confirm", "restore_only",
     "restore_tier", "restore_to", "rollout_forced_because", "rollout_keeper", "rotate_secrets", "secrets_escrow",
-    "secrets_file", "secrets_identity", "status_file", "stop_confirm", "stop_tier", "waf_exclusions_file",
+    "secrets_file", "secrets_identity", "status_file", "stop_confirm", "waf_exclusions_file",
     "preview_action", "preview_app", "preview_file", "preview_image", "preview_name", "test_release_app",
     "test_release_file", "test_release_from", "test_release_image", "update_file", "update_only",
 )  # fmt: skip
@@ -87,8 +87,9 @@ def refused(given: t.Mapping[str, t.Any], tiers: list[str], left_out: t.Sequence
     found = problems(given, accepted, PATTERNS, NEVER_EMPTY, needed, missing, matcher(given["groups"]))
     if "options_no_tier" in given and "tier" in given:
         found.append(f"tier is {given['tier']}; {given['options_no_tier']}.")
-    elif given.get("rollback_tier") and given.get("tier", given["rollback_tier"]) != given["rollback_tier"]:
-        found.append(f"tier is {given['tier']}, and its alias rollback_tier is {given['rollback_tier']}; give one.")
+    # Ansible ignores an unknown option, and a rollback without a tier is one of the whole platform.
+    if tier := given.get("rollback_tier"):
+        found.append(f"rollback_tier is no longer an option; give tier={tier}, also in tools/ci and in AWX.")
     for name, more in (("leave_data", []), ("resume_apps", ["all"])):
         if set(names_in(given.get(name))) - {*tiers, *more}:
             found.append(f"{name} is {given[name]}; it has to name some of {', '.join([*tiers, *more])}.")
@@ -106,7 +107,7 @@ def problems(
     left_out: t.Sequence[str],
     matches: t.Callable[[str], bool],
 ) -> list[str]:
-    """Each as a sentence with the option's name, its value and what is accepted, see the filter option_problems.
+    """Each as a sentence with the option's name, its value and what is accepted.
 
     ``matches`` tells whether the inventory has a host for a pattern.
     """

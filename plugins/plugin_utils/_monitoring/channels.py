@@ -25,7 +25,7 @@ def is_set(values: Values, name: str) -> bool:
 
 
 def has_channel(values: Values) -> bool:
-    """platform_alert_url and the heartbeat get no alerts."""
+    """Tells whether alerts reach somebody. The heartbeat gets none."""
     if is_set(values, "platform_alert_smtp_host") and is_set(values, "platform_alert_email_to"):
         return True
     names = ("prometheus_channels", "prometheus_oncall_people", "platform_alert_webhook_url")

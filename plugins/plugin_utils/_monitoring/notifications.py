@@ -10,9 +10,9 @@ import json
 import os
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import mail
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_scalar
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import mail
 
 Values = t.Mapping[str, t.Any]
 TIMEOUT = 10
@@ -32,7 +32,6 @@ def channels(variables: Values) -> list[Values]:
     addresses = variables.get("platform_alert_smtp_host") and variables.get("platform_alert_email_to")
     found: list[Values] = [
         {"name": "webhook", "chat": variables.get("platform_alert_webhook_url")},
-        {"name": "platform_alert_url", "webhook": variables.get("platform_alert_url")},
         {"name": "e-mail", "email": addresses.split(",") if addresses and isinstance(addresses, str) else addresses},
     ]
     for channel in variables.get("prometheus_channels") or ():

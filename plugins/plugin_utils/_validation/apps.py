@@ -100,7 +100,7 @@ def check_apps(
         if config := image.resolved(reference, run_directory()):
             architectures.update(dict.fromkeys(users, config.architectures))
             for name, hosts in users.items():
-                backed_up = sharing.has_backups(apps, placed)
+                backed_up = sharing.has_backups(placed)
                 found = [*sharing.image_volume_problems(apps[name], config.volumes, hosts_of(name), backed_up)]
                 for problem in [*found, *(unsafe.of_image(apps[name], config) if name in own else ())]:
                     report(findings, problem, hosts)

@@ -62,6 +62,7 @@ CODES: dict[str, Code] = {
     "VARIABLE_TYPE": Code(ERROR, False, "A value does not have the type that the role accepts."),
     "VARIABLE_VALUE": Code(ERROR, False, "A value is not among those that the role accepts."),
     "VARIABLE_TEMPLATE": Code(ERROR, False, "A variable cannot be resolved, mostly because it refers to an undefined one."),
+    "VARIABLE_REMOVED": _decision(False, "A variable of an earlier version is set, and would have no effect."),
     "VARIABLE_UNKNOWN": Code(ERROR, True, "A variable has the prefix of a role, but no role knows it."),
     "VARIABLE_SIMILAR": _decision(True, "A variable that nobody knows is spelled almost like one of a role."),
     "VARIABLE_PASTED": _decision(True, "A value is in curly quotes, or has an invisible character at an end."),

@@ -34,7 +34,7 @@ class Finding:
         return (self.code, self.level, self.message, self.variable, self.value, self.accepted, self.fix)
 
     def as_dict(self) -> dict[str, t.Any]:
-        return {**dataclasses.asdict(self), "mend": self.fix}
+        return dataclasses.asdict(self)
 
 
 class Findings:

@@ -39,8 +39,8 @@ def is_public_key(text: str) -> bool:
 
 def problems(values: Values) -> t.Iterator[tuple[str, str, str]]:
     """Variable, value and what is accepted. Wrong types are reported elsewhere."""
-    people, passwords, operators = (values.get(name) for name in ("platform_people", "platform_people_passwords", "host_operators"))
-    taken = {login_of(str(each.get("name"))) for each in operators if isinstance(each, dict)} if isinstance(operators, list) else set()
+    people, passwords = values.get("platform_people"), values.get("platform_people_passwords")
+    taken = set()
     for number, person in enumerate(people if isinstance(people, list) else ()):
         if not isinstance(person, dict):
             continue
@@ -48,7 +48,7 @@ def problems(values: Values) -> t.Iterator[tuple[str, str, str]]:
         if not NAME.fullmatch(name):
             yield f"{where}.name", show(name), "at most 24 small letters, digits, - and _, beginning with a letter"
         if login_of(name) in taken:
-            yield f"{where}.name", show(name), "a name that no other person and no entry of host_operators has; - and _ count as equal"
+            yield f"{where}.name", show(name), "a name that no other person has; - and _ count as equal"
         taken.add(login_of(name))
         if name == values.get("ansible_user") and (person.get("role") != ADMIN or person.get("state") == "absent" or not person.get("keys")):
             yield f"{where}.name", show(name), "ansible_user only as an admin with keys"

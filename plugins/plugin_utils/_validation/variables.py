@@ -35,6 +35,12 @@ TYPE_WORDS = {
     "json": "JSON",
     "jsonarg": "JSON",
 }
+# Variables whose absence would do harm, with what replaces each.
+REMOVED = {
+    "host_operators": "Add each person to platform_people under a new name, and remove host_operators. Then delete the "
+    "old accounts on each host with userdel, and their lines in /etc/sudoers.d/60-platform-operators.",
+    "platform_alert_url": "Add a channel to prometheus_channels, with this address as webhook and rollouts: true.",
+}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -203,7 +209,9 @@ def check_unknown(
     for name in sorted(names):
         if name in known or name.startswith(("ansible_", "_")):
             continue
-        if name.startswith(prefixes):
+        if name in REMOVED:
+            findings.add("VARIABLE_REMOVED", f"{name} is no longer read.", host, variable=name, fix=REMOVED[name])
+        elif name.startswith(prefixes):
             guess = closest(name, known)
             findings.add(
                 "VARIABLE_UNKNOWN",

@@ -1,5 +1,5 @@
 ---
-# In: app_left, what the filter app_leftovers says of this host. The edge has no route to these members any more.
+# In: app_left, this host's leftovers. The edge has no route to these members any more.
 - name: Remove the timers of jobs
   ansible.builtin.command:
     argv: [/usr/local/lib/platform/platform-job, remove, "{{ item }}"]

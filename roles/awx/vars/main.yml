@@ -22,7 +22,6 @@ __awx_questions:
     choices: *boolean
     default: "false"
   remove_apps: {title: Remove, help: "Applications that this commit removes, separated by commas. Blank for none."}
-  rollback_tier: {title: Tier, help: The tier or application to roll back. Blank for the whole platform.}
   rollback_to: {title: Release, help: "A release that is kept, or its image's tag. Blank for the last known good one."}
   rollback_app: {title: Application, help: The application to roll back with its data., required: true}
   rollback_point: {title: Recovery point, help: The name of the run that made it. Blank for that of the last rollout.}
@@ -47,7 +46,6 @@ __awx_questions:
   gate_from: {title: Ask from, help: The host that asks. Blank for another member.}
   gate_wait: {title: Wait, help: "With false, the gate checks once.", choices: *boolean, default: "true"}
   gate_healthy_deadline: {title: Timeout, help: Seconds to wait for a healthy cluster., default: 300, min: 1, max: 86400}
-  backup_tier: {title: Tiers, help: "Tiers to back up, separated by commas. Blank for all."}
   restore_tier: {title: Tiers, help: "Tiers to restore, separated by commas.", required: true}
   restore_app: {title: Application, help: All its stores return to one moment. Blank if you name tiers.}
   restore_point: {title: Undo, help: "The name that a restore has printed, in place of a time."}
@@ -65,7 +63,6 @@ __awx_questions:
   db_import_from: {title: Database in the dump, help: Only for an archive of MongoDB that has several.}
   db_import_confirm: {title: Confirmation, help: This replaces live data. Type the inventory's platform_name., required: true}
   stop_confirm: {title: Confirmation, help: This is an outage. Type the inventory's platform_name., required: true}
-  stop_tier: {title: Tiers, help: "Tiers or applications to stop, separated by commas, or all.", required: true}
   remove_host: {title: Host, help: A host that is in the inventory and in none of its groups., required: true}
   mongodb_finalize_confirm: *confirm
   mongodb_finalize_burn_in: {title: Burn-in, help: Seconds that the new version must have been in use., default: 604800, min: 0, max: 31536000}
@@ -118,7 +115,8 @@ __awx_templates:
     label: daily
     for: deployer
     description: Roll back to the last known good release set that differs from what runs.
-    survey: [rollback_tier, rollback_to, rollback_failed_only, rollout_policy, rollout_forced_because]
+    survey: [tier, rollback_to, rollback_failed_only, rollout_policy, rollout_forced_because]
+    changes: {tier: {help: The tier or application to roll back. Blank for the whole platform., required: false}}
   maintenance:
     label: hosts
     description: Upgrade packages and reboot, one host at a time.
@@ -171,7 +169,12 @@ __awx_templates:
     description: Renew the certificates that are due.
     survey: [rollout_policy, rollout_forced_because]
   ca_rotation: {label: hosts, description: Replace the private CA., survey: [ca_rotation_pause]}
-  backup: {label: data, for: deployer, description: Back up now., survey: [backup_tier]}
+  backup:
+    label: data
+    for: deployer
+    description: Back up now.
+    survey: [tier]
+    changes: {tier: {title: Tiers, help: "Tiers to back up, separated by commas. Blank for all.", required: false}}
   restore_drill:
     label: daily
     description: Verify the backups by a restore beside the platform.
@@ -223,7 +226,11 @@ __awx_templates:
     changes:
       restore_to: {required: false, default: newest}
   minio_grow: {label: hosts, description: Replace the single node of MinIO by a cluster., survey: [restore_confirm]}
-  stop: {label: repairs, description: Stop all members of some tiers., survey: [stop_tier, stop_confirm]}
+  stop:
+    label: repairs
+    description: Stop all members of some tiers.
+    survey: [tier, stop_confirm]
+    changes: {tier: {title: Tiers, help: "Tiers or applications to stop, separated by commas, or all."}}
   remove_host: {label: hosts, description: Take a host out of the platform., survey: [remove_host]}
   contract:
     label: releases

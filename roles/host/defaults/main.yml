@@ -15,7 +15,6 @@ host_time_servers: []
 host_sysctl: {}
 host_open_files: 65536
 
-host_operators: []
 host_ssh_port: "{{ ansible_port | default(22) }}"
 host_ssh_networks: ["0.0.0.0/0", "::/0"]
 host_ssh_new_per_minute: 60

@@ -65,33 +65,6 @@ argument_specs:
         type: int
         default: 65536
         description: Limit of open files of a login. Not set in containers.
-      host_operators:
-        type: list
-        elements: dict
-        default: []
-        description: The older form of C(platform_people), for SSH access only. See docs/guides/people.md.
-        options:
-          name:
-            type: str
-            required: true
-            description: Login name.
-          comment:
-            type: str
-            description: Full name.
-          keys:
-            type: list
-            elements: str
-            no_log: false
-            default: []
-            description: Public SSH keys. Others are removed from the account, but not from the one that Ansible logs in with.
-          sudo:
-            type: bool
-            default: false
-            description: Whether the operator may become root without a password.
-          state:
-            type: str
-            choices: [absent]
-            description: Give V(absent) to remove the account. Its home directory stays, and a session that is open goes on.
       host_ssh_port:
         type: int
         description: Port on which the host's SSH server listens, opened in the firewall. The server's own setting is not changed.

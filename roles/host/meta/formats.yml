@@ -8,8 +8,6 @@ host_time_servers: word
 host_sysctl: line
 host_sysctl.<key>: word
 host_open_files: [1024, 1073741816]
-host_operators.name: name
-host_operators.keys: text
 host_ssh_port: port
 host_ssh_networks: network
 host_ssh_new_per_minute: [1, 1000000]

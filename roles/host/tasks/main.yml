@@ -22,17 +22,13 @@
   novacorrente.platform.files:
     program: ops
     modes:
-      etc/sudoers.d/60-platform-operators: "0440"
       etc/ansible/facts.d/platform.fact: "0755"
     # A file that renders to nothing is left out, so what has lost its last line is taken away by name.
     absent: >-
-      {{ ([] if host_operators | rejectattr('state', 'defined') | selectattr('sudo', 'defined') | selectattr('sudo') | list
-          else ['/etc/sudoers.d/60-platform-operators'])
-         + ([] if host_time_servers and not __host_is_container else ['/etc/chrony/sources.d/platform.sources'])
+      {{ ([] if host_time_servers and not __host_is_container else ['/etc/chrony/sources.d/platform.sources'])
          + ([] if __host_borrows else __host_borrowed_files) }}
     validate:
       etc/ssh/sshd_config.d/00-platform.conf: "{{ __host_ssh_validation }}"
-      etc/sudoers.d/60-platform-operators: [/usr/sbin/visudo, -c, -f, "%s"]
       etc/nftables.d/platform.nft: [/usr/sbin/nft, -c, -f, "%s"]
     reactions:
       - paths: [^/etc/systemd/system/]
@@ -66,36 +62,6 @@
       - paths: []
         command: "{{ __platform_start + __host_units }}"
         holds: "{{ __platform_are_running + __host_units }}"
-
-- name: Manage the operators' accounts
-  ansible.builtin.user:
-    name: "{{ host_operator.name }}"
-    comment: "{{ host_operator.comment | default(omit) }}"
-    shell: /bin/bash
-    state: "{{ host_operator.state | default('present') }}"
-    # Who is to go may be logged in.
-    force: "{{ host_operator.state is defined }}"
-  loop: "{{ host_operators }}"
-  loop_control:
-    loop_var: host_operator
-    label: "{{ host_operator.name }}"
-  register: __host_accounts
-
-- name: Manage the operators' keys
-  ansible.posix.authorized_key:
-    user: "{{ host_operator.name }}"
-    key: "{{ host_operator['keys'] | join('\n') }}"
-    # Not for the account that Ansible logs in with: the controller's own key need not be among the operator's.
-    exclusive: "{{ host_operator.name != __host_login }}"
-  # A dry run has not made a new account, so there is nothing to look at.
-  when:
-    - host_operator.state is not defined
-    - not (ansible_check_mode and __host_accounts.results[host_index] is changed)
-  loop: "{{ host_operators }}"
-  loop_control:
-    loop_var: host_operator
-    index_var: host_index
-    label: "{{ host_operator.name }}"
 
 - name: Harden the host
   ansible.builtin.include_tasks: hardening.yml

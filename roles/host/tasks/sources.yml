@@ -23,12 +23,11 @@
   ansible.builtin.assert:
     that:
       - __host_login != 'root'
-      - __host_login not in host_operators | selectattr('state', 'defined') | map(attribute='name')
       - not (ansible_password | default(ansible_ssh_pass | default(false)))
       - __host_client == '' or __host_client | novacorrente.platform.in_networks(__host_ssh_networks)
       - __host_port == '' or __host_port | int == host_ssh_port | int
     fail_msg: >-
-      After this run nobody may log in as root, as somebody whom host_operators removes, with a password, from outside host_ssh_networks and
+      After this run nobody may log in as root, with a password, from outside host_ssh_networks and
       platform_operations_networks ({{ __host_ssh_networks | join(', ') }}), or on another port than host_ssh_port ({{ host_ssh_port }}). This connection is
       by {{ __host_login }} from {{ __host_client or 'an unknown address' }} to port {{ __host_port or 'unknown' }}:
       make a user with a key and sudo, set ansible_user to it, have its address among the networks, and set host_ssh_port to the port that sshd listens on.

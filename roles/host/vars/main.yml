@@ -13,8 +13,7 @@ __host_client: "{{ ansible_facts.env.SSH_CONNECTION | default('') | split(' ') |
 __host_port: "{{ ansible_facts.env.SSH_CONNECTION | default('') | split(' ') | last }}"
 __host_ssh_networks: "{{ (host_ssh_networks + platform_operations_networks) | unique }}"
 __host_ssh_users: >-
-  {{ (host_ssh_only_users + [__host_login] + (host_operators | rejectattr('state', 'defined') | map(attribute='name') | list)
-      + __host_people | map(attribute='name') | list) | select | unique if host_ssh_only_users else [] }}
+  {{ (host_ssh_only_users + [__host_login] + __host_people | map(attribute='name') | list) | select | unique if host_ssh_only_users else [] }}
 # Succeeds where the SSH server does what our file says. It does not without an Include in its own file, as on hosts that came from Debian 10, nor where that
 # has the settings before it. Blocks of Match are exceptions that somebody wanted. A server that does not run has no directory, and cannot be asked.
 __host_ssh_holds: test ! -d /run/sshd || test "$(/usr/sbin/sshd -T | grep -cxE '(permitrootlogin|passwordauthentication) no')" = 2

@@ -159,7 +159,6 @@ platform_alert_smtp_password: ""
 platform_alert_email_from: "pipeline@{{ platform_domain }}"
 platform_alert_email_to: []
 platform_alert_webhook_url: ""
-platform_alert_url: ""
 platform_prometheus_url: "{{ __platform_prometheus | map('regex_replace', '$', ':9090') | first | default('') }}"
 platform_alertmanager_urls: "{{ __platform_prometheus | map('regex_replace', '$', ':9093') | list }}"
 __platform_prometheus: "{{ groups['prometheus'] | default([]) | novacorrente.platform.addresses(hostvars) | map('regex_replace', '^', 'https://') | list }}"
@@ -176,9 +175,8 @@ platform_central_logs: "{{ platform_observability }}"
 platform_traces: "{{ platform_observability }}"
 platform_traces_endpoint: ""
 platform_traces_ratio: 1.0
-# An application may have the name of one of these servers, if the server does not run.
-__platform_logsearch_hosts: "{{ [] if 'logsearch' in (platform_apps or {}) else __platform_catalog.logsearch.hosts | default([]) }}"
-__platform_tracestore_hosts: "{{ [] if 'tracestore' in (platform_apps or {}) else __platform_catalog.tracestore.hosts | default([]) }}"
+__platform_logsearch_hosts: "{{ __platform_catalog.logsearch.hosts | default([]) }}"
+__platform_tracestore_hosts: "{{ __platform_catalog.tracestore.hosts | default([]) }}"
 # The standard variables of OpenTelemetry for the members of `tier`. Without a server, the example application writes its spans to its log.
 __platform_otel: >-
   {{ __platform_otel_all | dict2items | selectattr('value') | items2dict if platform_traces | bool else {} }}

@@ -361,13 +361,6 @@ argument_specs:
         default: ""
         no_log: true
         description: Slack-compatible webhook for alerts and news of rollouts; the address is itself a secret. Empty sends none.
-      platform_alert_url:
-        type: str
-        default: ""
-        no_log: true
-        description: >-
-          Any address that takes news of rollouts as JSON with C(platform), C(run), C(event) (started, succeeded, failed, rolled_back) and C(text), by
-          POST. Treated as a secret. Empty sends none.
       platform_prometheus_url:
         type: str
         default: The first host in the group prometheus, port 9090

@@ -2,4 +2,4 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # What this role needs on the controller. Validation reports what is missing.
 python: [aiohttp>=3.10, cryptography>=42]
-collections: [ansible.posix, community.crypto, community.general]
+collections: [community.crypto, community.general]

@@ -94,7 +94,7 @@ def test_problems_are_reported_before_any_change():
 def test_status_and_rollback_cover_it():
     assert "cluster lab" in lab.succeeded(lab.deploy("status", httpbin(), playbook="playbooks/status.yml")).text
     with traffic() as seen:
-        lab.succeeded(lab.deploy("rollback", httpbin(), "-e", "rollback_tier=httpbin", playbook="playbooks/rollback.yml"))
+        lab.succeeded(lab.deploy("rollback", httpbin(), "-e", "tier=httpbin", playbook="playbooks/rollback.yml"))
     seen.assert_none_failed("rollback.yml")
     assert environment()["HTTPBIN_ENV_VERSION"] == OLD
 

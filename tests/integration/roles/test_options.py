@@ -27,7 +27,7 @@ def run(home: pathlib.Path, playbook: str, options: t.Mapping[str, t.Any], *word
     [
         # It would be empty for all that a plan looks at.
         ("plan", {"tier": ""}, "tier is empty; it has to be one of redis, worker."),
-        ("rollback", {"tier": "redis", "rollback_tier": "worker"}, "tier is redis, and its alias rollback_tier is worker"),
+        ("rollback", {"rollback_tier": "worker"}, "rollback_tier is no longer an option; give tier=worker"),
         (
             "internal/open",
             {"maintenance_packages": "dokcer", "maintenance_reboot": "yes", "maintenance_hosts": "worker[0:1]:!ap2"},
@@ -54,15 +54,12 @@ def test_what_is_about_all_hosts_is_refused_for_some(tmp_path: pathlib.Path, pla
 
 
 def test_options_that_were_left_blank_were_not_given(tmp_path: pathlib.Path) -> None:
-    names = ["rollback_tier", "platform_restart", "rollout_policy", "maintenance_packages", "maintenance_reboot", "maintenance_hosts", "gate_target"]
+    names = ["tier", "platform_restart", "rollout_policy", "maintenance_packages", "maintenance_reboot", "maintenance_hosts", "gate_target"]
     blank = dict.fromkeys(names, "")
-    code, shown = run(tmp_path, "internal/options", blank)
+    code, shown = run(tmp_path, "internal/options", {**blank, "awx_job_id": 1})
     assert code == 0, shown
-    plays = {name: yaml.safe_load((REPOSITORY / f"playbooks/{name}.yml").read_text(encoding="utf-8")) for name in ("rollback", "maintenance")}
-    (only,) = {play["vars"]["rollout_only"] for play in plays["rollback"] if "rollout_only" in play.get("vars", {})}
-    # There `tier` is the name of the role.
-    assert [evaluate("redis", only, rollback_tier=alias) for alias in ("", "worker")] == ["redis", "worker"]
-    (maintenance,) = (play for play in plays["maintenance"] if play["name"] == "See what the hosts wait for")
+    plays = yaml.safe_load((REPOSITORY / "playbooks/maintenance.yml").read_text(encoding="utf-8"))
+    (maintenance,) = (play for play in plays if play["name"] == "See what the hosts wait for")
     texts = [maintenance["hosts"], maintenance["vars"]["host_maintain_packages"], maintenance["vars"]["host_maintain_reboot"]]
     assert [evaluate("host", text, **blank) for text in texts] == ["all", "none", "if_needed"]
     assert evaluate("host", texts[-1], maintenance_reboot=False) == "false"

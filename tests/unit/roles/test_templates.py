@@ -12,7 +12,7 @@ import typing as t
 
 import pytest
 import yaml
-from templates import LOADER, REPOSITORY, argument, evaluate, inventory, render, thirteen_hosts
+from templates import REPOSITORY, argument, evaluate, inventory, render, thirteen_hosts
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import only_renewed
@@ -233,28 +233,6 @@ def test_without_backups_nobody_is_warned_of_them(tmp_path: pathlib.Path) -> Non
     (tmp_path / "rules.yml").write_text(render("prometheus", RULES, "files", groups=without("backup")), encoding="utf-8")
     done = subprocess.run(["promtool", "check", "rules", str(tmp_path / "rules.yml")], capture_output=True, text=True, check=False)
     assert done.returncode == 0 and "0 rules found" in done.stdout, done.stdout + done.stderr
-
-
-def host_task(name: str) -> dict[str, t.Any]:
-    files = [str(REPOSITORY / f"roles/host/tasks/{file}.yml") for file in ("sources", "main")]
-    tasks = [task for file in files for task in LOADER.load_from_file(file, trusted_as_template=True)]
-    return next(dict(task) for task in tasks if task["name"] == name)
-
-
-def test_the_account_that_ansible_logs_in_with_keeps_the_keys_it_has() -> None:
-    keys = host_task("Manage the operators' keys")["ansible.posix.authorized_key"]
-    removed = [evaluate("host", keys["exclusive"], ansible_user="deploy", host_operator={"name": name}) for name in ("deploy", "ann")]
-    assert removed == [False, True]
-
-
-def test_an_operator_who_is_logged_in_can_be_removed_unless_he_is_ansible() -> None:
-    operators = [{"name": "ann"}, {"name": "bob", "state": "absent"}]
-    account = host_task("Manage the operators' accounts")["ansible.builtin.user"]
-    assert [evaluate("host", account["force"], host_operator=operator) for operator in operators] == [False, True]
-    nobody = host_task("Make sure that nobody locks himself out")["ansible.builtin.assert"]["that"]
-    (refused,) = (condition for condition in nobody if "host_operators" in condition)
-    kept = [evaluate("host", f"{{{{ {refused} }}}}", ansible_user=user, host_operators=operators) for user in ("ann", "bob", "deploy")]
-    assert kept == [True, False, True]
 
 
 @pytest.mark.parametrize("others", [[], ["node2", "node3"]], ids=["the last one", "one is listed first"])

@@ -36,7 +36,7 @@ def refusals(tier: Tier, fixing: t.Collection[str], policy: str, outages: t.Cont
         )
         return
     for change in tier.refused:
-        if any(names(member.why, change["difference"]) for member in tier.rolled):
+        if any(change["difference"] in member.why for member in tier.rolled):
             yield f"{tier.name}: {change['advice']}"
     if not tier.stopping:
         return
@@ -119,12 +119,3 @@ def shortage(title: str, tier: Tier, gate: Gate) -> t.Iterator[str]:
         state = f"it can lose none of its {len(tier.members)}" if margin == 0 else f"it has {-margin} members too few already"
         always = f" rollout_accept_outages: [{tier.name}] allows that in every run." if len(tier.members) == 1 else ""
         yield f"{title}: {names} must restart, which takes one member away at a time, and {state}. {cure(tier)}, or {FORCE}.{always}"
-
-
-def names(why: str, difference: str) -> bool:
-    """Tells whether a member's change has a difference. One may say `KEY with a` or `KEY without b`, as 0.5 did."""
-    key, *parts = re.split(r"(?:^| )(with|without) ", difference)
-    forms = {"with": r"(adds \[[^]]*|set to )", "without": r"(drops \[[^]]*|removed \(was [^)]*)"}
-    pairs = zip(parts[::2], parts[1::2], strict=True)
-    found = [re.search(f"{re.escape(key)} [^;]*{forms[word]}{re.escape(value)}", why) for word, value in pairs]
-    return difference in why or (bool(found) and all(found))

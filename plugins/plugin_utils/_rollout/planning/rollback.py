@@ -130,17 +130,6 @@ def target(reported: Reported, desired: Desired, failed_only: bool = False, to: 
     return named(apps, reported, to) if to else previous(apps, reported)
 
 
-def rollback_set(reported: Reported, tiers: t.Iterable[str] | None = None) -> dict[str, object]:
-    """Returns the result of the filter rollback_set, which has only what the members report."""
-    reported = {tier: reported.get(tier) or {} for tier in (reported if tiers is None else tiers)}
-    chosen, wanted = target(reported, Desired()), {}
-    for tier, one in chosen.sets.items():
-        members = answering(reported[tier])
-        if own := {host: name for host, name in one.releases.items() if name != members[host].get("current")}:
-            wanted[tier] = own
-    return {"set": chosen.name, "tiers": wanted} if chosen.name else {}
-
-
 def without_disk_finding(gate: Json) -> Json:
     """Drops the gate's demand for room. A rollback has its images, and may be what stops the disk from filling."""
     reasons = t.cast(list[Json], gate.get("reasons") or [])

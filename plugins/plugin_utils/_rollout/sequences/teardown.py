@@ -17,7 +17,7 @@ def stop(catalog: Tiers, asked: t.Sequence[str]) -> dict[str, list[str]]:
     accepted = f"Accepted are all, or one or more of {', '.join(tiers)}, separated by commas."
     known = bool(asked) and set(asked) <= {*tiers, "all"}
     return {
-        "problems": [] if known else [f"tier or stop_tier is {', '.join(asked) or 'not set'}. {accepted}"],
+        "problems": [] if known else [f"tier is {', '.join(asked) or 'not set'}. {accepted}"],
         "tiers": [name for name in reversed(tiers) if {name, catalog[name]["part_of"], "all"} & set(asked)],
     }
 

@@ -20,7 +20,8 @@ def send(**variables):
 
 
 def aliases(url):
-    return {"platform_alert_webhook_url": f"{url}/secret-word", "platform_alert_url": f"{url}/any", "platform_alert_email_to": ["data@example.org"]}
+    given = {"platform_alert_webhook_url": f"{url}/secret-word", "platform_alert_email_to": ["data@example.org"]}
+    return {**given, "prometheus_channels": [{"name": "any", "rollouts": True, "webhook": f"{url}/any"}]}
 
 
 def channels(url):
@@ -52,7 +53,7 @@ def test_each_destination_gets_the_message(form):
 
 def test_a_channel_that_fails_is_named_without_its_address():
     said = send(**aliases("http://127.0.0.1:9"), platform_alert_smtp_port=9)
-    assert "Nobody was told by webhook and platform_alert_url and e-mail that the rollout has rolled back. No mail was sent through 127.0.0.1" in said
+    assert "Nobody was told by webhook and e-mail and any that the rollout has rolled back. No mail was sent through 127.0.0.1" in said
     assert "secret-word" not in said
 
 

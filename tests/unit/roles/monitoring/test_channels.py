@@ -17,7 +17,7 @@ URL = "https://example.org/hook"
     ("values", "warns"),
     [
         ({}, True),
-        ({"platform_alert_url": URL, "prometheus_heartbeat_url": URL}, True),
+        ({"prometheus_heartbeat_url": URL}, True),
         ({"platform_alert_email_to": ["a@example.org"]}, True),
         ({"platform_alert_email_to": ["a@example.org"], "platform_alert_smtp_host": "mail"}, False),
         ({"platform_alert_webhook_url": URL}, False),

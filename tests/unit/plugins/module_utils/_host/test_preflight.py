@@ -51,7 +51,7 @@ IF_INET6 = "00000000000000000000000000000001 01 80 10 80       lo\n20010db800000
 
 def codes(findings: list[checks.Finding]) -> list[str]:
     for finding in findings:
-        assert set(finding) == {"code", "level", "message", "variable", "value", "accepted", "fix", "mend"}
+        assert set(finding) == {"code", "level", "message", "variable", "value", "accepted", "fix"}
         assert all(finding.values())
     return [finding["code"] for finding in findings]
 
@@ -228,9 +228,9 @@ def test_a_process_that_the_descriptor_names_may_hold_its_port(processes, found)
 
 def test_how_to_free_a_port() -> None:
     unit = checks.check_ports([MINIO], [ANY], {1: host_facts.Holder(812, "nginx", "nginx.service")}, None)[0]
-    assert "systemctl disable --now nginx.service" in unit["mend"]
+    assert "systemctl disable --now nginx.service" in unit["fix"]
     process = checks.check_ports([MINIO], [ANY], {1: host_facts.Holder(812, "python3")}, None)[0]
-    assert "minio_port" in process["mend"]
+    assert "minio_port" in process["fix"]
 
 
 @pytest.mark.parametrize(
@@ -257,7 +257,7 @@ def test_a_full_disk_names_the_images_of_the_registry_on_it(tmp_path: pathlib.Pa
     images = host_facts.space_of_images(root)
     assert images and images.path == f"{tmp_path}/images"
     full = [host_facts.Space("/srv/platform", "/", device, 1.0, None) for device in (images.device, images.device + 1)]
-    assert [images.path in finding["mend"] for finding in checks.check_disk(full, 5, 100000, images)] == [True, False]
+    assert [images.path in finding["fix"] for finding in checks.check_disk(full, 5, 100000, images)] == [True, False]
 
 
 def test_space_of_a_directory_that_is_not_there_yet(tmp_path: pathlib.Path) -> None:

@@ -158,12 +158,6 @@ def test_volumes(volume, hosts, expected):
     assert said(sharing.volume_problems(apps, {"shop": ["a1"], "tasks": hosts, "volume_backup": hosts})) == expected
 
 
-def test_an_application_that_replaces_the_backup_of_volumes_is_reported():
-    apps = read({"shop": {"volumes": {"uploads": "/up"}}, "volume_backup": {}})
-    (problem,) = sharing.volume_problems(apps, dict.fromkeys(apps, ["a1"]))
-    assert "is not backed up" in str(problem) and "no application named volume_backup" in str(problem)
-
-
 @pytest.mark.parametrize(
     ("keys", "hosts", "count"),
     [({}, ["a1"], 0), ({}, ["a1", "a2"], 1), ({"writable": "/data"}, ["a1", "a2"], 0), ({"hosts": None, "kubernetes": "prod"}, ["a1"], 1)],

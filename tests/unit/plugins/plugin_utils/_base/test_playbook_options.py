@@ -12,14 +12,15 @@ import typing as t
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.filter.option_problems import option_problems
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options
 
 ACCEPTED = {"tier": ["redis", "worker"], "rollout_policy": ["strict", "forced"], "maintenance_reboot": ["if_needed", "true", "false"]}
 GROUPS = {"all": ["data1", "app1", "app2"], "redis": ["data1"], "worker": ["app1", "app2"]}
 
 
-def problems(given: dict[str, t.Any], **more: t.Any) -> list[str]:
-    return option_problems(given, ACCEPTED, ["gate_target"], ["rollout_keeper"], GROUPS, **more)
+def problems(given, needed=(), left_out=()):
+    matches = playbook_options.matcher(GROUPS)
+    return playbook_options.problems(given, ACCEPTED, ["gate_target"], ["rollout_keeper"], needed, left_out, matches)
 
 
 @pytest.mark.parametrize(

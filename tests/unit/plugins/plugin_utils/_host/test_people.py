@@ -21,7 +21,6 @@ def accounts(service, people=PEOPLE, former=()):
         ({}, {}, None),
         ({"name": "Dora ALL"}, {}, "platform_people[3].name"),
         ({"name": "carla_s"}, {}, "platform_people[3].name"),
-        ({}, {"host_operators": [{"name": "dora"}]}, "platform_people[3].name"),
         ({}, {"ansible_user": "dora"}, "platform_people[3].name"),
         ({"keys": [KEY + KEY]}, {}, "An entry of platform_people[3].keys"),
         ({"keys": ["ssh-ed25519 AAAAsecret00"]}, {}, "An entry of platform_people[3].keys"),

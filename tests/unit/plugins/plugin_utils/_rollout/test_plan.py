@@ -9,10 +9,12 @@ import pytest
 from ansible.errors import AnsibleFilterError
 from role_tiers import SOURCES
 
-from ansible_collections.novacorrente.platform.plugins.filter.rollout import rollback_set, rollout_members, rollout_plan
+from ansible_collections.novacorrente.platform.plugins.filter.rollout import rollout_members, rollout_plan
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import Container, Seen, Wanted, compare, serving
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.rollback import target
 
 ZONES = {"data1": "a", "data2": "b", "data3": "c", "data4": "a"}
 WITH_API = unplaced(SOURCES)
@@ -354,6 +356,15 @@ def reported(current, **known_good):
     return {"current": current, "proven": [{"set": name, "release": release} for name, release in sorted(known_good.items(), reverse=True)]}
 
 
+def rollback_set(tiers):
+    """Returns the set that a rollback chooses, with the members that change for it."""
+    chosen, changing = target(tiers, Desired()), {}
+    for tier, one in chosen.sets.items():
+        if own := {host: name for host, name in one.releases.items() if name != tiers[tier][host]["current"]}:
+            changing[tier] = own
+    return {"set": chosen.name, "tiers": changing} if chosen.name else {}
+
+
 def test_a_rollback_leads_to_the_newest_set_that_is_not_what_runs():
     tiers = {
         "api": {"app1": reported("r3", s1="r1", s2="r2", s3="r3"), "app2": reported("r3", s3="r3"), "app3": None},
@@ -362,7 +373,7 @@ def test_a_rollback_leads_to_the_newest_set_that_is_not_what_runs():
     assert rollback_set(tiers) == {"set": "s2", "tiers": {"api": {"app1": "r2"}}}
     tiers["redis"]["data1"]["current"] = "unproven"
     assert rollback_set(tiers) == {"set": "s3", "tiers": {"redis": {"data1": "q1"}}}
-    assert rollback_set(tiers, ["api", "edge"])["set"] == "s2"
+    assert rollback_set({"api": tiers["api"], "edge": {}})["set"] == "s2"
 
 
 def test_what_a_rollout_of_one_tier_left_alone_goes_back_too():

@@ -30,7 +30,7 @@ def test_clients_stop_first(asked, tiers):
     assert teardown.stop(CATALOG, asked) == {"problems": [], "tiers": tiers}
 
 
-@pytest.mark.parametrize(("asked", "told"), [([], "stop_tier is not set"), (["redis", "mongo"], "stop_tier is redis, mongo. Accepted are all, or")])
+@pytest.mark.parametrize(("asked", "told"), [([], "tier is not set"), (["redis", "mongo"], "tier is redis, mongo. Accepted are all, or")])
 def test_a_tier_to_stop_must_exist(asked, told):
     assert told in teardown.stop(CATALOG, asked)["problems"][0]
 

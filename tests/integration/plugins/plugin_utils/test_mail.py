@@ -8,18 +8,16 @@ from __future__ import annotations
 import contextlib
 import email
 import socketserver
-import typing as t
 
 import pytest
-from authority import Authority
 from people import served
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring.notifications import send_mail
 
 
 @pytest.mark.parametrize("security", ["starttls", "tls"])
 @pytest.mark.parametrize("server", ["trusted", "unknown CA", "other name", "no TLS"])
-def test_the_server_is_verified_before_the_login(
-    run_module: t.Callable[..., dict[str, t.Any]], authority: Authority, stranger: Authority, security: str, server: str
-) -> None:
+def test_the_server_is_verified_before_the_login(authority, stranger, security, server):
     context = (stranger if server == "unknown CA" else authority).leaf("mail.example.org" if server == "other name" else "127.0.0.1").server_context()
     heard: list[bytes] = []
 
@@ -38,12 +36,15 @@ def test_the_server_is_verified_before_the_login(
                     if line.upper().startswith(b"STARTTLS"):
                         link = stack.enter_context(context.wrap_socket(link, server_side=True))
 
-    mail = {"domain": "data.example.org", "sender": "a@example.org", "to": ["b@example.org"], "subject": "one\nBcc: c@example.org", "body": "São Paulo"}
+    login = {"host": "127.0.0.1", "security": security, "username": "u", "password": "s3cret"}
+    variables = {"platform_domain": "data.example.org", "platform_alert_email_from": "a@example.org"}
+    variables["rollout_smtp_ca_file"] = str(authority.file)
     with served(Server) as port:
-        result = run_module("alert_mail", host="127.0.0.1", port=port, security=security, ca_file=str(authority.file), username="u", password="s3cret", **mail)
+        variables.update({f"platform_alert_smtp_{key}": value for key, value in {**login, "port": port}.items()})
+        problem = send_mail(variables, ["b@example.org"], "one\nBcc: c@example.org", "São Paulo")
     trusted = server == "trusted"
-    assert (result["rc"] == 0, any(line.startswith(b"AUTH") for line in heard)) == (trusted, trusted), result
-    assert ("certificate is not trusted" in result.get("msg", "")) == (server in ("unknown CA", "other name"))
+    assert (not problem, any(line.startswith(b"AUTH") for line in heard)) == (trusted, trusted), problem
+    assert ("certificate is not trusted" in problem) == (server in ("unknown CA", "other name"))
     if trusted:
         (message,) = (email.message_from_bytes(line) for line in heard if line.startswith(b"From:"))
         assert heard[0].lower() == b"ehlo data.example.org\r\n"

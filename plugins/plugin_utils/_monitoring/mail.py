@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Sends an e-mail. The parameters are the options of the module alert_mail."""
+"""Sends an e-mail."""
 
 from __future__ import annotations
 
