@@ -16,18 +16,13 @@ action_groups:
 plugin_routing:
   # These run from the module cache on the host (docs/design/rollouts.md).
   modules:
-    _app_pages: {action_plugin: novacorrente.platform.cached}
-    app_command: {action_plugin: novacorrente.platform.cached}
+    _engine: {action_plugin: novacorrente.platform.cached}
     app_gate: {action_plugin: novacorrente.platform.cached}
-    cleanup: {action_plugin: novacorrente.platform.cached}
     container_gate: {action_plugin: novacorrente.platform.cached}
-    converged: {action_plugin: novacorrente.platform.cached}
-    diagnostics: {action_plugin: novacorrente.platform.cached}
     edge_handover: {action_plugin: novacorrente.platform.cached}
     haproxy_server: {action_plugin: novacorrente.platform.cached}
     http_gate: {action_plugin: novacorrente.platform.cached}
-    journal: {action_plugin: novacorrente.platform.cached}
-    desired_state: {action_plugin: novacorrente.platform.cached}
+    _journal: {action_plugin: novacorrente.platform.cached}
     minio_gate: {action_plugin: novacorrente.platform.cached}
     minio_settings: {action_plugin: novacorrente.platform.cached}
     mongodb_gate: {action_plugin: novacorrente.platform.cached}
@@ -37,9 +32,9 @@ plugin_routing:
     neo4j_settings: {action_plugin: novacorrente.platform.cached}
     postgresql_drain: {action_plugin: novacorrente.platform.cached}
     postgresql_gate: {action_plugin: novacorrente.platform.cached}
-    postgresql_image: {action_plugin: novacorrente.platform.cached}
+    _postgresql_image: {action_plugin: novacorrente.platform.cached}
     postgresql_settings: {action_plugin: novacorrente.platform.cached}
     redis_failover: {action_plugin: novacorrente.platform.cached}
     redis_gate: {action_plugin: novacorrente.platform.cached}
-    registry_images: {action_plugin: novacorrente.platform.cached}
-    status: {action_plugin: novacorrente.platform.cached}
+    _registry_images: {action_plugin: novacorrente.platform.cached}
+    _status: {action_plugin: novacorrente.platform.cached}

@@ -11,7 +11,7 @@
   import_playbook: internal/begin.yml
 
 - name: Test the alert channels
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   tasks:
     - name: Refuse a run without Alertmanager

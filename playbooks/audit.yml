@@ -7,7 +7,7 @@
   import_playbook: internal/begin.yml
 
 - name: Audit the hosts
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   tasks:

@@ -12,7 +12,7 @@
   import_playbook: internal/begin.yml
 
 - name: Back up
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'acting', group='backup') }}"
   gather_facts: false
   become: true
   vars_files: [backup.yml]

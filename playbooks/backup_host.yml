@@ -9,7 +9,7 @@
   import_playbook: internal/provide.yml
   vars:
     service: volume_backup
-    service_hosts: "{{ lookup('novacorrente.platform.hosts', 'names', role='novacorrente.platform.volume_backup') }}"
+    service_hosts: "{{ lookup('novacorrente.platform._hosts', 'names', role='novacorrente.platform.volume_backup') }}"
 
 - name: Provide the backups
   import_playbook: internal/provide.yml

@@ -20,13 +20,13 @@
 
 # They would expire while nobody looks.
 - name: Report the certificates that have to wait
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   vars: {rollout_renews: true}
   tasks:
     - name: Report the certificates that have to wait
       ansible.builtin.set_fact:
-        rollout_problems: "{{ rollout_problems + tls_leaves.waiting | default([]) + lookup('novacorrente.platform.rollout', 'old_certificates')
+        rollout_problems: "{{ rollout_problems + tls_leaves.waiting | default([]) + lookup('novacorrente.platform._rollout', 'old_certificates')
           | product([' on ' ~ inventory_hostname ~ ' keeps its old certificate, as another change waits there, too: run site.yml.']) | map('join') }}"
 
 - name: Report and release the lock

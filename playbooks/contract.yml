@@ -10,7 +10,7 @@
   import_playbook: internal/begin.yml
 
 - name: Refuse a platform without the example API
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'none' if groups['api'] | default([]) else 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'none' if groups['api'] | default([]) else 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
@@ -70,7 +70,7 @@
           ansible.builtin.assert:
             that: >-
               'api' not in group_names or contract_containers.results[0].stdout_lines | length > 0
-              or lookup('novacorrente.platform.catalog').api.remote | default(none) is not none
+              or lookup('novacorrente.platform._catalog').api.remote | default(none) is not none
             fail_msg: The API does not run, so it cannot be asked which release it would come back with.
             quiet: true
 
@@ -112,7 +112,7 @@
         contract_told: "{{ hostvars | dict2items | selectattr('value.contract_schemas', 'defined') | map(attribute='key') }}"
         contract_silent: "{{ contract_asked | unique | reject('in', contract_told) }}"
         contract_running: "{{ contract_asked | map('extract', hostvars, 'contract_schemas') | flatten }}"
-        contract_in_cluster: "{{ lookup('novacorrente.platform.catalog').api.remote | default(none) is not none }}"
+        contract_in_cluster: "{{ lookup('novacorrente.platform._catalog').api.remote | default(none) is not none }}"
         contract_answer: "{{ (contract_done.stdout | from_json).msg if contract_done.stdout.startswith('{') else contract_done.stderr }}"
       block:
         - name: Demand that all members have told their release
@@ -136,7 +136,7 @@
                 {name: novacorrente.platform.app_kubernetes, tasks_from: gate.yml, rolespec_validate: false}
 
             - name: Run the Job
-              novacorrente.platform.kubernetes_release:
+              novacorrente.platform._kubernetes_release:
                 {state: command, tier: api, argv: [sh, -c, "{{ contract_script }}"]}
 
         - name: Take away what only older releases need

@@ -19,7 +19,7 @@
   import_playbook: internal/begin.yml
 
 - name: Check what is asked for
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   vars_files: [database.yml]

@@ -42,7 +42,7 @@
   import_playbook: restore.yml
   vars:
     restore_tier: >-
-      {{ lookup('novacorrente.platform.backups') | dict2items | rejectattr('value.follows') | map(attribute='key')
+      {{ lookup('novacorrente.platform._backups') | dict2items | rejectattr('value.follows') | map(attribute='key')
          | join(',') }}
     restore_to: newest
     restore_safety_copy: false

@@ -7,7 +7,7 @@
   import_playbook: internal/begin.yml
 
 - name: Prepare the container engine
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   roles:

@@ -6,7 +6,7 @@
   import_playbook: plan.yml
 
 - name: Report drift
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   tasks:
     - name: End with an error if a rollout would change members

@@ -21,7 +21,7 @@
   gather_facts: false
   become: true
   vars:
-    gate_tier: "{{ lookup('novacorrente.platform.catalog')[tier | default('')] | default({}) }}"
+    gate_tier: "{{ lookup('novacorrente.platform._catalog')[tier | default('')] | default({}) }}"
     gate_members: "{{ gate_tier.hosts | default([]) }}"
     gate_about: "{{ [gate_target | default('')] | select | list }}"
     # Members that do not know each other are each asked about themselves.

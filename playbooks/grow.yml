@@ -5,7 +5,7 @@
 # `corrente grow` edits the inventory and runs it. It does what `site.yml` does, but needs all hosts,
 # and builds nothing. Its probe asks the first host's own address, which visitors still use.
 - name: Choose the address of the probe
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   tasks:
     - name: Ask the first edge host, unless the inventory names an address
@@ -13,7 +13,7 @@
         probe_address: "{{ __grow_own_address }}"
       when: probe_address is not defined and __grow_own_address | length > 0
       vars:
-        __grow_own_address: "{{ lookup('novacorrente.platform.hosts', 'own address') }}"
+        __grow_own_address: "{{ lookup('novacorrente.platform._hosts', 'own address') }}"
 
 - name: Set up the new hosts, and roll the tiers
   import_playbook: internal/deploy.yml

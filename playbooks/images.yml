@@ -14,7 +14,7 @@
 #   Such a build pulls its base images again, and uses no cache.
 # - `deploy_app`: build only this application, even if the files of others have changed.
 - name: Lock the images
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ __images_hosts | default('all') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'none') }},{{ __images_hosts | default('all') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:

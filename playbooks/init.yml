@@ -8,7 +8,7 @@
 # With `init_minimal` it leaves out the workflows and the playbooks for AWX.
 # It asks for the answers that `-e` does not give. `roles/init/README.md` lists all of them.
 - name: Write a project
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'controller') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'controller') }}"
   connection: local
   gather_facts: false
   become: false

@@ -19,7 +19,7 @@
   vars: {options_no_tier: "this playbook is about all tiers, and rolling_update.yml updates one"}
 
 - name: See what the hosts wait for
-  hosts: "{{ maintenance_hosts | default(lookup('novacorrente.platform.hosts', 'managed'), true) }}"
+  hosts: "{{ maintenance_hosts | default(lookup('novacorrente.platform._hosts', 'managed'), true) }}"
   gather_facts: false
   become: true
   vars_files: [mongodb_kernel.yml]
@@ -30,7 +30,7 @@
     host_maintain_reboot: "{{ maintenance_reboot | default('') | string | lower or 'if_needed' }}"
   tasks:
     - name: See what the host waits for
-      novacorrente.platform.host_work:
+      novacorrente.platform._host_work:
         packages: "{{ host_maintain_packages }}"
         reboot: "{{ host_maintain_reboot }}"
         download: true
@@ -43,7 +43,7 @@
       ignore_errors: true
 
     - name: Abort if a host cannot report its pending work
-      novacorrente.platform.rollout_run: {do: record, problem: "{{ inventory_hostname }}: {{ host_due.msg }}", stops: the host}
+      novacorrente.platform._rollout_run: {do: record, problem: "{{ inventory_hostname }}: {{ host_due.msg }}", stops: the host}
       when: host_due is failed or host_due is unreachable
 
 # The plan is that of a rollout in which every tier of such a host restarts.
@@ -52,7 +52,7 @@
   vars: {rollout_sequence: restarts, rollout_goes_on: true}
 
 - name: Put the hosts in order
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   tasks:
     # What speaks against the plan is reported at the end, and nothing is changed.
@@ -61,7 +61,7 @@
       when: rollout.plan.refused | length > 0
 
     - name: Put the hosts in order
-      ansible.builtin.set_fact: {host_plan: "{{ lookup('novacorrente.platform.rollout', 'host_plan') }}"}
+      ansible.builtin.set_fact: {host_plan: "{{ lookup('novacorrente.platform._rollout', 'host_plan') }}"}
       run_once: true
 
     # On all of them before the first one goes, so that the next run knows of those that an interrupted one did not come to. Once more is once too often.

@@ -12,7 +12,7 @@
   vars: {options_whole: true}
 
 - name: Check what is asked for
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -33,7 +33,7 @@
   vars: {rollout_sequence: set-up, rollout_goes_on: true}
 
 - name: Back up the single node and remove it
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   vars_files: [backup.yml, ../roles/rollout/vars/main.yml]
@@ -46,7 +46,7 @@
   import_playbook: internal/close.yml
 
 - name: Prepare the recovery
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -49,7 +49,7 @@
   become: true
   tasks:
     - name: Read the member's journal
-      novacorrente.platform.journal:
+      novacorrente.platform._journal:
         root: "{{ platform_root | default('/srv/platform') }}"
       register: finalize_journal
       ignore_errors: true

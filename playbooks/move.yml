@@ -10,7 +10,7 @@
 # - `move_via`: where the old server reaches the new one by SSH. Default: its `ansible_host`, or else its own address.
 # - `move_timeout`: seconds for which requests may wait, before the old server starts again. Default: 90.
 - name: Connect the two servers
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -31,7 +31,7 @@
     platform_fast_path: false
 
 - name: Move the platform
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

@@ -5,7 +5,7 @@
 # Options:
 # - `move_from` (required): the old server, as for `move.yml`.
 - name: Finish the move
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true

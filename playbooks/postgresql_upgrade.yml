@@ -16,7 +16,7 @@
   import_playbook: internal/begin.yml
 
 - name: Check what is asked for
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   vars: &options
@@ -35,7 +35,7 @@
       vars:
         upgrade_refusals: "{{ upgrade_rules | rejectattr('holds') | map(attribute='text') | list }}"
         upgrade_rules:
-          - holds: "{{ 'postgresql' in lookup('novacorrente.platform.catalog') }}"
+          - holds: "{{ 'postgresql' in lookup('novacorrente.platform._catalog') }}"
             text: This platform has no PostgreSQL.
           - holds: "{{ __postgresql_upgrade.version is match('[1-9][0-9]$') }}"
             text: postgresql_upgrade_to is '{{ __postgresql_upgrade.version }}'. Accepted is a major version, such as 18.
@@ -58,7 +58,7 @@
 
 - name: Upgrade PostgreSQL
   # With the other hosts, because a play that loses all of its hosts ends the run before the lock is released.
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   vars: *options

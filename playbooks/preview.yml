@@ -16,12 +16,12 @@
   import_playbook: internal/begin.yml
 
 - name: Check the options
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
     - name: Refuse options that cannot work
-      novacorrente.platform.app_copy: {do: check, of: preview}
+      novacorrente.platform._app_copy: {do: check, of: preview}
       run_once: true
 
 - name: Put new images into the registry
@@ -34,5 +34,5 @@
   become: true
   tasks:
     - name: Start, remove or list previews
-      novacorrente.platform.app_copy: {do: preview}
+      novacorrente.platform._app_copy: {do: preview}
       when: not ansible_check_mode

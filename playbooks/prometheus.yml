@@ -8,7 +8,7 @@
   import_playbook: internal/provide.yml
   vars:
     service: prometheus
-    service_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') if groups['prometheus'] | default([]) else [] }}"
+    service_hosts: "{{ lookup('novacorrente.platform._hosts', 'names') if groups['prometheus'] | default([]) else [] }}"
     service_tasks: exporter.yml
     tier: exporter
 

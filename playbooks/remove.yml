@@ -12,7 +12,7 @@
   vars: {options_whole: true, options_no_tier: this playbook removes the whole platform}
 
 - name: Check the confirmation
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
@@ -37,7 +37,7 @@
   import_playbook: internal/open.yml
 
 - name: Remove the services
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   vars_files: [../roles/rollout/vars/main.yml]
@@ -45,7 +45,7 @@
     - name: Remove this host's services
       block:
         - name: Stop the timers of backups and jobs
-          novacorrente.platform.removal: {what: timers}
+          novacorrente.platform._removal: {what: timers}
 
         # With a task for each tier, callers have stopped on all hosts before what they use.
         - name: Stop the members
@@ -53,10 +53,10 @@
           vars:
             stop_members: ["{{ stop_member }}"]
           loop_control: {loop_var: stop_member}
-          loop: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers='all').tiers }}"
+          loop: "{{ lookup('novacorrente.platform._teardown', 'stop', tiers='all').tiers }}"
 
         - name: Remove the containers, units, timers and firewall rules
-          novacorrente.platform.removal: {what: services, root: "{{ platform_root | default('/srv/platform') }}"}
+          novacorrente.platform._removal: {what: services, root: "{{ platform_root | default('/srv/platform') }}"}
       rescue:
         - name: Note the failure
           ansible.builtin.set_fact:
@@ -66,15 +66,15 @@
   import_playbook: internal/close.yml
 
 - name: Delete the data
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   tasks:
     - name: Delete the data and the backups
-      novacorrente.platform.removal:
+      novacorrente.platform._removal:
         what: data
         root: "{{ platform_root | default('/srv/platform') }}"
-        tiers: "{{ lookup('novacorrente.platform.catalog') | list }}"
+        tiers: "{{ lookup('novacorrente.platform._catalog') | list }}"
       when: remove_data | default(false) | bool
       register: remove_deleted
 

@@ -11,13 +11,13 @@
   vars: {options_needed: [remove_host], options_whole: true}
 
 - name: Check the inventory without the host
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
     # The hosts are asked later, by site.yml: this one would report its members.
     - name: Check the inventory
-      novacorrente.platform.validate:
+      novacorrente.platform._validate:
       run_once: true
 
 - name: Find what the host runs
@@ -31,7 +31,7 @@
 
     - name: Work out the steps
       ansible.builtin.set_fact:
-        removal: "{{ lookup('novacorrente.platform.teardown', 'removal', tiers=ansible_facts.ansible_local.platform.tiers | default([])) }}"
+        removal: "{{ lookup('novacorrente.platform._teardown', 'removal', tiers=ansible_facts.ansible_local.platform.tiers | default([])) }}"
 
     - name: Refuse a host that cannot go
       ansible.builtin.fail:
@@ -42,7 +42,7 @@
   import_playbook: internal/open.yml
 
 - name: Stop the host's members
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   vars_files: [../roles/rollout/vars/main.yml]
@@ -58,7 +58,7 @@
 
         - name: Have the others forget them
           ansible.builtin.include_role: {name: "{{ removal_tier.role }}", tasks_from: forget.yml, rolespec_validate: false}
-          loop: "{{ hostvars[remove_host].removal.forget | map('extract', lookup('novacorrente.platform.catalog'))
+          loop: "{{ hostvars[remove_host].removal.forget | map('extract', lookup('novacorrente.platform._catalog'))
             | selectattr('hosts', 'contains', inventory_hostname) }}"
           loop_control: {loop_var: removal_tier, label: "{{ removal_tier.name }}"}
       rescue:

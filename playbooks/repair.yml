@@ -10,13 +10,13 @@
   import_playbook: internal/roll_call.yml
 
 - name: Repair what a dead rollout left open
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   vars_files: [keeper.yml]
   tasks:
     - name: Break the lock that was named
-      novacorrente.platform.rollout_lock:
+      novacorrente.platform._rollout_lock:
         lock_hosts: "{{ __lock_hosts }}"
         state: released
         run: "{{ repair_lock }}"
@@ -26,7 +26,7 @@
 
     # A living rollout's temporary changes are not to be undone.
     - name: Take the lock of the platform
-      novacorrente.platform.rollout_lock:
+      novacorrente.platform._rollout_lock:
         lock_hosts: "{{ __lock_hosts }}"
       delegate_to: "{{ lock_keeper }}"
       run_once: true
@@ -34,7 +34,7 @@
       changed_when: __repair_taken.taken_over | default({}) | length > 0
 
     - name: Undo what is open
-      novacorrente.platform.journal:
+      novacorrente.platform._journal:
         root: "{{ platform_root | default('/srv/platform') }}"
         state: repaired
       register: __repair_done
@@ -42,7 +42,7 @@
       ignore_unreachable: true
 
     - name: Release the lock
-      novacorrente.platform.rollout_lock:
+      novacorrente.platform._rollout_lock:
         lock_hosts: "{{ __lock_hosts }}"
         state: released
         run: "{{ __repair_taken.run }}"

@@ -19,17 +19,17 @@
   import_playbook: internal/begin.yml
 
 - name: Restore beside the platform
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'acting', group='backup') }}"
   gather_facts: false
   become: true
   vars_files: [backup.yml]
   roles: [novacorrente.platform.platform]
   vars:
-    restore_known: "{{ lookup('novacorrente.platform.backups') | dict2items | selectattr('value.scheduled') | map(attribute='key') }}"
+    restore_known: "{{ lookup('novacorrente.platform._backups') | dict2items | selectattr('value.scheduled') | map(attribute='key') }}"
     restore_ends: "{{ restore_end | default(false) | bool }}"
   tasks:
     - name: Choose the stores and the services
-      novacorrente.platform.app_copy: {do: choose_beside, asked: "{{ restore_tiers }}", stores: "{{ restore_known }}"}
+      novacorrente.platform._app_copy: {do: choose_beside, asked: "{{ restore_tiers }}", stores: "{{ restore_known }}"}
       register: restore_chosen
       when: not restore_ends
 
@@ -45,7 +45,7 @@
       poll: 5
 
     - name: Start the stateful services, and say how to connect
-      novacorrente.platform.app_copy:
+      novacorrente.platform._app_copy:
         do: beside
         restored: "{{ restore_beside.stdout | from_json }}"
         services: "{{ restore_chosen.services }}"

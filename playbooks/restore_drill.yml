@@ -17,7 +17,7 @@
   import_playbook: internal/begin.yml
 
 - name: Run a restore drill
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'acting', group='backup') }}"
   gather_facts: false
   become: true
   vars_files: [backup.yml]
@@ -40,7 +40,7 @@
 
     - name: Load the record again, since a drill can take hours
       ansible.builtin.include_role: {name: novacorrente.platform.tls, tasks_from: state_load.yml, rolespec_validate: false}
-      when: lookup('novacorrente.platform.hosts', 'state hosts') | length > 0
+      when: lookup('novacorrente.platform._hosts', 'state hosts') | length > 0
 
     - name: Create the directory of the record
       ansible.builtin.file: {path: "{{ drill_verified | dirname or '.' }}", state: directory, mode: "0755"}

@@ -15,7 +15,7 @@
   vars:
     run_tables: []
     run_url: >-
-      https://{{ platform_vip if platform_vip is defined else lookup('novacorrente.platform.hosts', 'site address') }}
+      https://{{ platform_vip if platform_vip is defined else lookup('novacorrente.platform._hosts', 'site address') }}
     run_timeout: 300
   tasks:
     - name: Run it once for the platform
@@ -99,7 +99,7 @@
   gather_facts: false
   become: true
   vars:
-    run_in_cluster: "{{ lookup('novacorrente.platform.catalog').api.remote | default(none) is not none }}"
+    run_in_cluster: "{{ lookup('novacorrente.platform._catalog').api.remote | default(none) is not none }}"
   tasks:
     # Once for the platform. What is there already stays as it is.
     - name: Write an insight of each table and month, and link them
@@ -113,6 +113,6 @@
       when: groups['mongodb'] | default([]) | length > 0 and not run_in_cluster
 
     - name: Write them by a Job in the cluster
-      novacorrente.platform.kubernetes_release: {state: command, tier: api, argv: [python3, -m, app.seed]}
+      novacorrente.platform._kubernetes_release: {state: command, tier: api, argv: [python3, -m, app.seed]}
       run_once: true
       when: groups['mongodb'] | default([]) | length > 0 and run_in_cluster

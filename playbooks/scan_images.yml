@@ -10,7 +10,7 @@
   import_playbook: internal/begin.yml
 
 - name: Scan the images that run
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:

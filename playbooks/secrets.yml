@@ -19,7 +19,7 @@
 
 # The play targets the inventory's hosts only to learn its directory.
 - name: Make the secrets of an inventory
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'all') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'all') }}"
   gather_facts: false
   run_once: true  # noqa run-once -- no host is asked
   any_errors_fatal: true
@@ -79,10 +79,10 @@
       when: secrets_escrow is defined
 
     - name: Write the vaulted secrets
-      novacorrente.platform.vault_file:
+      novacorrente.platform._vault_file:
         path: "{{ __secrets_file }}"
         password_file: "{{ __secrets_password_file }}"
-        names: "{{ query('novacorrente.platform.secret_names') }}"
+        names: "{{ query('novacorrente.platform._secret_names') }}"
         restored: "{{ (__secrets_opened.stdout | from_json).secrets if secrets_escrow is defined else {} }}"
         singly: "{{ secrets_singly | default(false) }}"
       no_log: true
@@ -90,5 +90,5 @@
     - name: Say where the secrets are
       ansible.builtin.debug:
         msg: >-
-          {{ __secrets_file }} holds {{ query('novacorrente.platform.secret_names') | length }} secrets.
+          {{ __secrets_file }} holds {{ query('novacorrente.platform._secret_names') | length }} secrets.
           Keep {{ __secrets_password_file }} somewhere safe as well: without it they cannot be read.

@@ -12,15 +12,15 @@
   vars: {options_whole: true, options_no_tier: "the status is about all tiers, and gate.yml checks one"}
 
 - name: Look at the members
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   ignore_unreachable: true
   roles: [novacorrente.platform.platform]
   tasks:
     - name: Look at the members of the host
-      novacorrente.platform.status:
-        tiers: "{{ lookup('novacorrente.platform.rollout', 'mine') | map(attribute='tier') }}"
+      novacorrente.platform._status:
+        tiers: "{{ lookup('novacorrente.platform._rollout', 'mine') | map(attribute='tier') }}"
         root: "{{ platform_root | default('/srv/platform') }}"
         backups: "{{ backup_directory | default(platform_root | default('/srv/platform') ~ '/backup') }}"
         backup_place: "{{ groups['backup'].index(inventory_hostname) + 1 if 'backup' in group_names else 0 }}"
@@ -30,7 +30,7 @@
 
 # Each cluster is asked from one member that answers, and the clusters at the same time.
 - name: Ask the gate of each cluster
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   ignore_unreachable: true
@@ -41,14 +41,14 @@
       wait: false
       required: false
   vars: &views
-    status_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
+    status_hosts: "{{ lookup('novacorrente.platform._hosts', 'names') }}"
     status_members: "{{ dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
-    status_observers: "{{ status_members | novacorrente.platform.observers
-      | combine(lookup('novacorrente.platform.rollout', 'remote'), list_merge='append_rp') }}"
+    status_observers: "{{ status_members | novacorrente.platform._observers
+      | combine(lookup('novacorrente.platform._rollout', 'remote'), list_merge='append_rp') }}"
   tasks:
     - name: Ask the gate of the cluster
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", tasks_from: gate.yml, rolespec_validate: false}
-      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') | selectattr('tier', 'in', status_observers[inventory_hostname] | default([])) }}"
+      loop: "{{ lookup('novacorrente.platform._rollout', 'mine') | selectattr('tier', 'in', status_observers[inventory_hostname] | default([])) }}"
       loop_control: {loop_var: rollout_do, label: "{{ rollout_do.tier }}"}
       vars: {tier: "{{ rollout_do.tier }}"}
 
@@ -60,15 +60,15 @@
   tasks:
     - name: Put the report together
       ansible.builtin.set_fact:
-        status_report: "{{ status_members | novacorrente.platform.status_report(status_wanted, status_gates, status_backups,
-          catalog=lookup('novacorrente.platform.catalog'),
+        status_report: "{{ status_members | novacorrente.platform._status_report(status_wanted, status_gates, status_backups,
+          catalog=lookup('novacorrente.platform._catalog'),
           alerting=hostvars[groups['prometheus'] | default(status_hosts, true) | first | default('localhost')],
           repositories=hostvars[status_backup_host].backup_extra_repositories | default([], true),
           former=status_hosts | map('extract', hostvars, ['platform_members', 'former']) | select('defined') | combine,
           reports=dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'report'])
                                           | map('default', {}))),
           people=dict(status_hosts | zip(status_hosts | map('extract', hostvars, 'platform_people') | map('default', []))),
-          lock_hosts=lookup('novacorrente.platform.hosts', 'lock hosts')) }}"
+          lock_hosts=lookup('novacorrente.platform._hosts', 'lock hosts')) }}"
       vars:
         # The first one that has answered makes the backups. A standby has only the results of its last takeover.
         status_backup_host: >-
@@ -76,8 +76,8 @@
               | rejectattr('1', 'none') | map('first') | list + status_backup_hosts + ['localhost']) | first }}
         status_backup_hosts: "{{ groups['backup'] | default([]) }}"
         status_backups: "{{ hostvars[status_backup_host].platform_members.backups | default({}) }}"
-        status_wanted: "{{ lookup('novacorrente.platform.rollout', 'members') }}"
-        status_gates: "{{ lookup('novacorrente.platform.rollout', 'gates', observers=status_observers) }}"
+        status_wanted: "{{ lookup('novacorrente.platform._rollout', 'members') }}"
+        status_gates: "{{ lookup('novacorrente.platform._rollout', 'gates', observers=status_observers) }}"
 
     - name: Write the report as JSON
       ansible.builtin.copy:

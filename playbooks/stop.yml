@@ -11,11 +11,11 @@
   import_playbook: internal/begin.yml
 
 - name: Check what is asked for
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   vars:
-    stop_problems: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=tier | default('')).problems }}"
+    stop_problems: "{{ lookup('novacorrente.platform._teardown', 'stop', tiers=tier | default('')).problems }}"
     stop_name: "{{ platform_name | default('novacorrente') }}"
   tasks:
     - name: Refuse unknown tiers and a missing confirmation
@@ -29,7 +29,7 @@
   vars: {options_several_tiers: true}
 
 - name: Stop the tiers
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   vars_files: [../roles/rollout/vars/main.yml]
@@ -42,7 +42,7 @@
           vars:
             stop_members: ["{{ stop_member }}"]
           loop_control: {loop_var: stop_member}
-          loop: "{{ lookup('novacorrente.platform.teardown', 'stop', tiers=tier | default('')).tiers }}"
+          loop: "{{ lookup('novacorrente.platform._teardown', 'stop', tiers=tier | default('')).tiers }}"
       rescue:
         - name: Note the failure
           ansible.builtin.set_fact:

@@ -17,12 +17,12 @@
   import_playbook: internal/begin.yml
 
 - name: Check the options
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   tasks:
     - name: Refuse options that cannot work
-      novacorrente.platform.app_copy: {do: check, of: test}
+      novacorrente.platform._app_copy: {do: check, of: test}
       run_once: true
 
     - name: Ask the edge
@@ -34,10 +34,10 @@
   vars: {copy_images_wanted: true}
 
 - name: Test the release
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'acting', group='backup') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'acting', group='backup') }}"
   gather_facts: false
   become: true
   tasks:
     - name: Restore a copy, migrate it, and check both releases
-      novacorrente.platform.app_copy: {do: test}
+      novacorrente.platform._app_copy: {do: test}
       when: not ansible_check_mode

@@ -7,7 +7,7 @@
   import_playbook: internal/begin.yml
 
 - name: Issue certificates on the controller
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: false
   roles:

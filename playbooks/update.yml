@@ -13,18 +13,18 @@
   import_playbook: internal/begin.yml
 
 - name: Choose and test an update
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
   vars_files: [vars/keeper.yml]
   tasks:
     - name: Read which images run
-      novacorrente.platform.image_update: {do: read}
+      novacorrente.platform._image_update: {do: read}
       register: update_read
 
     - name: Ask the registries
-      novacorrente.platform.image_update: {do: find}
+      novacorrente.platform._image_update: {do: find}
       delegate_to: "{{ lock_keeper }}"
       register: update_found
       run_once: true
@@ -53,7 +53,7 @@
       run_once: true
 
     - name: Skip an image that the scan refuses
-      novacorrente.platform.image_update: {do: reject, step: scan, findings: "{{ image_scan_result.problems }}"}
+      novacorrente.platform._image_update: {do: reject, step: scan, findings: "{{ image_scan_result.problems }}"}
       delegate_to: "{{ lock_keeper }}"
       when: update_found.scanned and image_scan_result.problems | length > 0
       run_once: true
@@ -63,23 +63,23 @@
       vars: {visited_apps: "{{ update_found.tested }}"}
 
     - name: Test the image on a copy of the data
-      novacorrente.platform.app_copy: {do: candidate, app: "{{ item }}", image: "{{ __update.image }}"}
+      novacorrente.platform._app_copy: {do: candidate, app: "{{ item }}", image: "{{ __update.image }}"}
       loop: "{{ update_found.tested }}"
       delegate_to: >-
-        {{ lookup('novacorrente.platform.hosts', 'acting', group='backup')
+        {{ lookup('novacorrente.platform._hosts', 'acting', group='backup')
            if groups['backup'] | default([]) else inventory_hostname }}
       register: update_tests
       run_once: true
 
     - name: Skip an image that fails its test
-      novacorrente.platform.image_update: {do: reject, step: test, findings: "{{ update_findings }}"}
+      novacorrente.platform._image_update: {do: reject, step: test, findings: "{{ update_findings }}"}
       vars: {update_findings: "{{ update_tests.results | map(attribute='findings') | flatten }}"}
       delegate_to: "{{ lock_keeper }}"
       when: update_findings | length > 0
       run_once: true
 
     - name: Record that the rollout of this image begins
-      novacorrente.platform.image_update: {do: roll}
+      novacorrente.platform._image_update: {do: roll}
       delegate_to: "{{ lock_keeper }}"
       run_once: true
 

@@ -29,7 +29,7 @@
       check_mode: false
 
     - name: Work out the exclusions # noqa: run-once[task]
-      novacorrente.platform.edge_exclusions:
+      novacorrente.platform._edge_exclusions:
         logs: "{{ ansible_play_hosts | map('extract', hostvars, ['edge_log', 'stdout']) }}"
       register: edge_proposed
       run_once: true

@@ -4,7 +4,7 @@
 # It fails if the inventory has no hosts, where a play of a group would end with status 0.
 # The play has no hosts without a fact cache, platform_state_hosts and platform_inventory_source.
 - name: Begin the run
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'begin') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'begin') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]

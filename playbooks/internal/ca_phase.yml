@@ -6,7 +6,7 @@
   import_playbook: begin.yml
 
 - name: Take the rotation of the CA a phase on
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   any_errors_fatal: true
@@ -18,13 +18,13 @@
           {{ ca_missing | join(', ') }}: not part of this run, or failed in it. A phase must be complete on all hosts
           before the next begins. Bring them back, or take them out of the inventory, and run this again.
         quiet: true
-      vars: {ca_missing: "{{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) }}"}
+      vars: {ca_missing: "{{ lookup('novacorrente.platform._hosts', 'names') | difference(ansible_play_hosts) }}"}
       run_once: true
 
     # What runs against what is wanted, as every converge asks it. Nothing is staged or switched.
     - name: Compare the members with their releases
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", rolespec_validate: false, apply: {check_mode: true}}
-      loop: "{{ lookup('novacorrente.platform.rollout', 'mine') if tls_completed_phase != 'none' else [] }}"
+      loop: "{{ lookup('novacorrente.platform._rollout', 'mine') if tls_completed_phase != 'none' else [] }}"
       loop_control: {loop_var: rollout_do, label: "{{ rollout_do.tier }}"}
       vars: {tier: "{{ rollout_do.tier }}"}
 
@@ -35,7 +35,7 @@
           {{ ca_behind | join(', ') }} on {{ inventory_hostname }}: not at the release that this phase asks for. Run this again once site.yml has brought it
           there.
         quiet: true
-      vars: {ca_behind: "{{ lookup('novacorrente.platform.rollout', 'behind') }}"}
+      vars: {ca_behind: "{{ lookup('novacorrente.platform._rollout', 'behind') }}"}
       when: tls_completed_phase != 'none'
 
     - name: Take the rotation on

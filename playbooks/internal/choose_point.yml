@@ -5,7 +5,7 @@
   import_playbook: roll_call.yml
 
 - name: Choose the recovery point
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   become: true
   ignore_unreachable: true
@@ -16,5 +16,5 @@
         gather_subset: ["!all", "!min", local]
 
     - name: Find the point, its releases, and the writes that would be set aside
-      novacorrente.platform.recovery_point: {do: choose, file: "{{ plan_file | default('') }}"}
+      novacorrente.platform._recovery_point: {do: choose, file: "{{ plan_file | default('') }}"}
       run_once: true

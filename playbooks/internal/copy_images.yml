@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # With copy_images_wanted, pushes those of registry_images that the registry lacks. It needs the CA from begin.yml.
 - name: Provide the images of the copy
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},registry"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'none') }},registry"
   gather_facts: false
   any_errors_fatal: true
   tasks:

@@ -3,13 +3,13 @@
 # With platform_make_missing: creates the secrets that the inventory lacks, and builds and locks its images.
 # A play has hosts only if there is work for it. The plays after it read the files that it has written.
 - name: Find what the inventory lacks
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'missing') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'missing') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
   tasks:
     - name: Find the missing secrets and images
-      novacorrente.platform.make_missing: {step: find}
+      novacorrente.platform._make_missing: {step: find}
       register: __missing
       run_once: true
 
@@ -26,23 +26,23 @@
       run_once: true
       block:
         - name: Check the inventory
-          novacorrente.platform.validate: {online: false, fail: false}
+          novacorrente.platform._validate: {online: false, fail: false}
           register: __first_checked
 
         - name: Report its errors
-          novacorrente.platform.validate: {checked: "{{ __first_checked }}", preflight: {}}
+          novacorrente.platform._validate: {checked: "{{ __first_checked }}", preflight: {}}
           when: __first_checked.error_count > 0
 
     # By delegation, so that --limit hides no deployment.
     - name: Ask the hosts what is deployed
-      novacorrente.platform.make_missing: {step: ask}
+      novacorrente.platform._make_missing: {step: ask}
       loop: "{{ __missing.hosts }}"
       delegate_to: "{{ item }}"
       become: true
       run_once: true
 
     - name: Add the secrets to the vault
-      novacorrente.platform.make_missing: {step: secrets}
+      novacorrente.platform._make_missing: {step: secrets}
       run_once: true
 
 - name: Validate all but the images

@@ -7,10 +7,10 @@
   import_playbook: begin.yml
 
 - name: Check the options
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   tags: [always]
   tasks:
     - name: Refuse options that cannot work
-      novacorrente.platform.rollout_run: {do: options}
+      novacorrente.platform._rollout_run: {do: options}
       run_once: true

@@ -6,8 +6,8 @@
 
 - name: Provide the service
   # The first lookup aligns the inventory of a job of AWX with the project.
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'none') }},\
-    {{ lookup('novacorrente.platform.rollout', 'with_standby', hosts=service_hosts) }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'none') }},\
+    {{ lookup('novacorrente.platform._rollout', 'with_standby', hosts=service_hosts) }}"
   gather_facts: false
   become: true
   vars:

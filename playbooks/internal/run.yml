@@ -10,7 +10,7 @@
 
 - name: "Run the sequence: {{ rollout_sequence | default('') }}"
   # Hosts in no tier may have leftovers. The lookup prepares what all tasks inherit from the main process.
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'faulty') }},{{ rollout_hosts | default('all') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'faulty') }},{{ rollout_hosts | default('all') }}"
   gather_facts: false
   become: true
   vars_files: [../vars/backup.yml]

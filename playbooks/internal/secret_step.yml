@@ -5,12 +5,12 @@
   import_playbook: begin.yml
 
 - name: Take the rotation one step on
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'managed') }}"
   gather_facts: false
   any_errors_fatal: true
   run_once: true  # noqa run-once -- no host is asked
   vars:
-    rotation_missing: "{{ lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | sort }}"
+    rotation_missing: "{{ lookup('novacorrente.platform._hosts', 'names') | difference(ansible_play_hosts) | sort }}"
   tasks:
     - name: Refuse a run that leaves something out
       ansible.builtin.fail:
@@ -21,14 +21,14 @@
       tags: [always]
 
     - name: Write the secrets of the next step
-      novacorrente.platform.secret_rotation:
+      novacorrente.platform._secret_rotation:
         step: "{{ rotation_step }}"
         inventory: "{{ inventory_dir }}"
         pki: "{{ platform_pki_dir | default(lookup('novacorrente.platform.state', 'pki')) }}"
         names: "{{ rotate_secrets | default([]) }}"
         accepted: >-
-          {{ query('novacorrente.platform.secret_names')
-             + query('novacorrente.platform.secret_names', 'optional') | select('in', hostvars[inventory_hostname]) }}
+          {{ query('novacorrente.platform._secret_names')
+             + query('novacorrente.platform._secret_names', 'optional') | select('in', hostvars[inventory_hostname]) }}
         members_changed: "{{ rollout.plan.changes | default(0) > 0 }}"
       register: __rotation
       # The result has secrets. The next task shows the error.

@@ -7,7 +7,7 @@
   tags: [always]
   tasks:
     - name: Save the CA on the hosts
-      novacorrente.platform.rollout_run: {do: save_authority}
+      novacorrente.platform._rollout_run: {do: save_authority}
       become: true
       run_once: true
 

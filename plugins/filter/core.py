@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The filters that pass their arguments on to plugin_utils. Each is documented in the YAML file of its name."""
+"""The filters that pass their arguments on to plugin_utils. A public one has a YAML file with its manual."""
 
 from __future__ import annotations
 
@@ -192,28 +192,28 @@ class FilterModule:
     def filters(self) -> dict[str, t.Callable[..., t.Any]]:
         return {
             "addresses": addresses,
-            "alert_routing": alert_routing,
-            "audit_report": audit_report,
-            "audit_targets": audit_targets,
-            "awx_notification_differs": notification_differs,
-            "awx_objects": awx_objects,
-            "behind_load_balancer": behind_load_balancer,
-            "compose_text": compose_text,
-            "edge_protection": protection,
-            "edge_routing": edge_routing,
-            "edge_rule_set": edge_rule_set,
-            "grafana_dashboards": grafana_dashboards,
-            "healing_tiers": healing_tiers,
-            "host_certificates": host_certificates,
-            "host_firewall": host_firewall,
+            "_alert_routing": alert_routing,
+            "_audit_report": audit_report,
+            "_audit_targets": audit_targets,
+            "_awx_notification_differs": notification_differs,
+            "_awx_objects": awx_objects,
+            "_behind_load_balancer": behind_load_balancer,
+            "_compose_text": compose_text,
+            "_edge_protection": protection,
+            "_edge_routing": edge_routing,
+            "_edge_rule_set": edge_rule_set,
+            "_grafana_dashboards": grafana_dashboards,
+            "_healing_tiers": healing_tiers,
+            "_host_certificates": host_certificates,
+            "_host_firewall": host_firewall,
             "ipv4": ipv4,
             "members": members,
-            "monitoring": monitoring,
-            "people_accounts": people_accounts,
-            "postgresql_config": postgresql_config,
-            "probe_plan": probe_plan,
-            "size_in_bytes": size_in_bytes,
-            "tier_certificates": tier_certificates,
-            "uptime_targets": uptime_targets,
-            "yaml_text": yaml_text,
+            "_monitoring": monitoring,
+            "_people_accounts": people_accounts,
+            "_postgresql_config": postgresql_config,
+            "_probe_plan": probe_plan,
+            "_size_in_bytes": size_in_bytes,
+            "_tier_certificates": tier_certificates,
+            "_uptime_targets": uptime_targets,
+            "_yaml_text": yaml_text,
         }

@@ -1,218 +1,45 @@
-# Copyright: (c) 2026, Nova Corrente platform team
-# GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lookup: the hosts that the platform manages."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 name: hosts
-short_description: The hosts that the platform manages
+short_description: The address of the platform's registry
 version_added: 0.3.0
 author:
   - Nova Corrente platform team (@novacorrente)
 description:
-  - These are the hosts of all tiers and applications, and those of the groups C(ops) and C(platform). Where no host has a tier, all hosts are.
-  - Other hosts of the inventory, such as a bastion or localhost, are not set up, and no firewall admits them.
-  - Fails where the inventory has no hosts, so that a playbook does not end with status 0 after doing nothing.
-  - It also fails for a file of the inventory that is beyond a limit or not in UTF-8, or is stray and gives hosts.
-  - In a play's pattern, it also turns the playbooks' options back into text where YAML has made something else of them.
+  - Returns C(platform_registry), also outside a role. Each inventory's C(images.lock.yml) uses it.
 options:
   _terms:
-    description:
-      - V(names) gives the managed hosts as a list. The others give a pattern for a play.
-      - V(managed) matches the managed hosts, V(others) the rest, and V(all) every host. V(none) matches no host, and only checks the inventory.
-      - V(changed) is like V(managed), but in C(site.yml) without the hosts whose system is unchanged. V(changed names) is their list.
-      - V(clusters) matches the first managed host if the inventory or the hosts know a cluster. With C(--limit), none.
-      - V(controller) matches localhost, and needs no inventory.
-      - V(acting) is the host that does the work of O(group). That is its first one, unless the run goes on without it.
-      - V(off) lists the hosts that the run goes on without, and V(lock hosts) those that keep the platform's lock.
-      - V(roll call) matches the managed hosts if the run has yet to find out whether one is off.
-      - V(faulty) matches every host if an entry of an application or a tier cannot be read, and otherwise none.
-      - V(state hosts) is C(platform_state_hosts), also outside a role. V(single tiers) lists tiers with one member.
-      - V(site address) is the address of the edge that visitors use, and the default of C(probe_address).
-      - V(own address) is the address of the first edge host that is open to visitors itself. It may be empty.
-      - V(registry) is C(platform_registry), also outside a role. The lock file of images uses it.
-      - V(at once), V(skip the rest), V(go on) and V(end without update) match no host.
-      - V(unrecorded) matches the hosts that have to record the run.
-      - V(tunnel) is the file that says how SSH reaches each host's services. V(tunnel environment) makes a task on the controller use it.
-    type: list
-    elements: str
+    description: It has to be V(registry).
+    type: str
     required: true
-  role:
-    description: With V(names), only the hosts of the tiers that this role provides.
-    type: str
-  group:
-    description: For V(acting). The answer for a group without hosts is V(nobody).
-    type: str
 """
 
 EXAMPLES = r"""
-- name: Run on the platform's hosts
-  hosts: "{{ lookup('novacorrente.platform.hosts', 'managed') }}"
-  tasks: []
+- name: Show the registry's address
+  ansible.builtin.debug:
+    msg: "{{ lookup('novacorrente.platform.hosts', 'registry') }}"
 """
 
 RETURN = r"""
-_list:
-  description: A pattern, or the list of names.
+_raw:
+  description: The host and the port.
   type: list
-  elements: raw
+  elements: str
 """
 
-import multiprocessing
 import typing as t
 
-from ansible.errors import AnsibleError, AnsibleLookupError
+from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-# Every playbook loads this lookup first.
-import ansible_collections.novacorrente.platform.plugins.plugin_utils._base.compiled_once  # noqa: F401
-import ansible_collections.novacorrente.platform.plugins.plugin_utils._base.own_facts  # noqa: F401
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import former_clusters
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of, survey
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.job_inventory import align_with_project
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off, lock_hosts
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import registry_of, resolved_within
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.extra_variables import normalize_run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, manager_of, with_hostvars
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory_checks import check_run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts, single_tiers
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.preload import preload, preload_cluster_client
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._edge import site_address
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.tunnel_routes import environment_of, routes_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.written_files import read_again
-
-TERMS = (
-    "names",
-    "managed",
-    "others",
-    "changed",
-    "changed names",
-    "unrecorded",
-    "at once",
-    "skip the rest",
-    "go on",
-    "end without update",
-    "clusters",
-    "all",
-    "none",
-    "controller",
-    "tunnel",
-    "tunnel environment",
-    "registry",
-    "acting",
-    "off",
-    "lock hosts",
-    "roll call",
-    "faulty",
-    "state hosts",
-    "single tiers",
-    "site address",
-    "own address",
-)
-LISTS = ("names", "changed names", "off", "lock hosts", "state hosts", "single tiers")
-
-
-def is_roll_call_due(variables: t.Mapping[str, t.Any], templar: t.Any) -> bool:
-    is_small = len(variables["groups"]["all"]) < lock_hosts.COUNT
-    return not (is_small or templar.template(variables.get("__needs_all_hosts", False)) or hosts_off.are_known())
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import registry_of
 
 
 class LookupModule(LookupBase):
-    """See DOCUMENTATION."""
-
-    def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
-        if len(terms) != 1 or terms[0] not in TERMS:
-            raise AnsibleLookupError(f"hosts: the terms are {terms!r}; accepted is one of {', '.join(TERMS)}.")
-        if terms[0] == "controller":
-            normalize_run(self._loader)
-            return ["localhost"]
-        variables = variables or {}
-        if terms[0] == "registry":
-            return [registry_of(variables, self._templar, self._loader)]
-        if "groups" not in variables:
-            # A playbook is being read.
-            return [[] if terms[0] in LISTS else "all"]
-        if terms[0] == "off":
-            return [hosts_off.names()]
-        if terms[0] == "acting":
-            return hosts_off.acting(variables["groups"].get(kwargs["group"], ())) or ["nobody"]
-        if terms[0] == "state hosts":
-            return [Inventory(with_hostvars(variables, self._loader), self._templar).value("platform_state_hosts", [])]
-        if terms[0] == "single tiers":
-            return [single_tiers(catalog_of(variables, self._templar))]
-        if terms[0] == "site address":
-            return [self.address_of_site(variables)]
-        if terms[0] == "own address":
-            return [next((edge.address for edge in self.edges(variables) if edge.is_open), "")]
-        check_size(variables, self._loader)
-        # Every playbook begins with this lookup in a pattern of hosts, which the main process evaluates.
-        if multiprocessing.parent_process() is None:
-            check_run(variables, self._loader)
-            normalize_run(self._loader)
-            read_again(variables, self._loader)
-            align_with_project(manager_of(variables), self._loader)
-            hosts_off.leave_out(manager_of(variables), variables.get("ansible_limit", ""))
-        preload(self._loader)
-        if terms[0] in ("at once", "skip the rest", "go on", "end without update"):
-            return ["nobody"]
-        if terms[0] == "roll call" and not is_roll_call_due(variables, self._templar):
-            return ["nobody"]
-        if terms[0] in ("all", "none"):
-            return ["all" if terms[0] == "all" else "nobody"]
-        if terms[0].startswith("tunnel"):
-            # Validation needs the tunnel too, and reports what is wrong with an application.
-            inventory = Inventory(variables, self._templar)
-            file = routes_file(inventory, survey(inventory)[0] if inventory.groups.get("all") else {})
-            return [file if terms[0] == "tunnel" else environment_of(file)]
-        everybody = list(variables["groups"]["all"])
-        try:
-            catalog = catalog_of(with_hostvars(variables, self._loader), self._templar) if everybody else {}
-        except (AnsibleError, Problem):
-            # These plays come before validation, which reports the error with its file and line.
-            if terms[0] == "roll call":
-                return ["nobody"]
-            if terms[0] == "faulty":
-                return ["all"]
-            raise
-        if any(entry["remote"] for entry in catalog.values()):
-            preload_cluster_client()
-        if terms[0] == "faulty":
-            return ["nobody"]
-        if terms[0] == "names" and (role := kwargs.get("role")):
-            return [sorted({host for entry in catalog.values() if entry["role"] == role for host in entry["hosts"]})]
-        managed = managed_hosts(catalog, variables["groups"])
-        if terms[0] == "lock hosts":
-            hostvars = with_hostvars(variables, self._loader)["hostvars"]
-            return [lock_hosts.of_inventory(managed, variables["groups"], hostvars)]
-        if terms[0] == "roll call":
-            return [",".join(managed) if len(managed) >= lock_hosts.COUNT else "nobody"]
-        if terms[0] == "clusters":
-            inventory = Inventory(with_hostvars(variables, self._loader), self._templar)
-            given = managed and (inventory.value("platform_kubernetes", {}) or former_clusters(inventory))
-            return [hosts_off.acting(managed)[0] if given and not variables.get("ansible_limit") else "nobody"]
-        others = sorted(set(everybody).difference(managed))
-        fast = record.read().unchanged
-        answers = {
-            "names": managed,
-            "managed": ",!".join(["all", *others]),
-            "others": ",".join(others) or "nobody",
-            "changed": ",!".join(["all", *others, *fast.systems]),
-            "changed names": [host for host in managed if host not in fast.systems],
-            "unrecorded": ",".join(fast.record) or "nobody",
-        }
-        return [answers[terms[0]]]
-
-    def edges(self, variables: t.Mapping[str, t.Any]) -> list[site_address.EdgeHost]:
-        vip = str(Inventory(variables, self._templar).value("platform_vip", ""))
-        catalog = catalog_of(variables, self._templar)
-        return site_address.edges_of(catalog, variables["groups"], variables["hostvars"], vip)
-
-    def address_of_site(self, variables: t.Mapping[str, t.Any]) -> str:
-        value, off = Inventory(variables, self._templar).value, hosts_off.names()
-        vip, domain = str(value("platform_vip", "")), str(value("platform_domain", ""))
-        present = [edge for edge in self.edges(variables) if edge.name not in off]
-        return site_address.chosen(vip, present, lambda: resolved_within(domain, site_address.DNS_SECONDS))
+    def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
+        if terms != ["registry"]:
+            raise AnsibleLookupError(f"hosts: the terms are {terms!r}; accepted is registry.")
+        return [registry_of(variables or {}, self._templar, self._loader)]

@@ -42,7 +42,7 @@ options:
       - V(active) switches the member to the staged release, or to O(release), and waits until its containers are healthy; where only live
         files differ, it runs the reloads. With O(slots) the release is started in the free slot, and the old one keeps running.
       - V(retired) stops what runs in the slot that is no longer current, and removes it. Each container has its whole C(stop_grace_period).
-      - V(stopped) stops all containers of the member in the same way, until M(novacorrente.platform.journal) undoes C(TIER.stopped). For a host that goes.
+      - V(stopped) stops all containers of the member in the same way, until a rollout or the playbook C(repair) undoes C(TIER.stopped). For a host that goes.
       - V(reverted) switches the member back to what ran before V(active), with the live files of then, and with O(slots) removes the new one, once the
         old one is healthy. Where nothing was activated since the last V(staged), what runs stays.
       - V(proven) writes down that the current release passed the final gate as part of the release set O(set).

@@ -151,7 +151,7 @@ def test_the_releases_and_the_history_are_listed(site):
 @pytest.mark.parametrize("name", DEPLOYED)
 def test_the_journal_is_read(site):
     python = f"ansible_python_interpreter={sys.executable}"
-    module = "ansible", "localhost", "-m", "novacorrente.platform.journal", "-e", python
+    module = "ansible", "localhost", "-m", "novacorrente.platform._journal", "-e", python
     code, shown = site.run("env", "ANSIBLE_CALLBACK_RESULT_FORMAT=json", *module)
     assert code == 0, shown
     events = json.loads(shown.partition("=>")[2])["events"]

@@ -35,7 +35,7 @@ def test_validation_counts_what_the_last_row_says(tmp_path):
 
     variables = {**HERE, "platform_apps": {"web": WEB}, "platform_postgresql": True, "platform_host_memory_mib": total, "platform_address": "192.0.2.1"}
     tasks = [
-        {"novacorrente.platform.validate": {"online": False, "fail": False}, "register": "checked"},
+        {"novacorrente.platform._validate": {"online": False, "fail": False}, "register": "checked"},
         {"ansible.builtin.copy": {"content": "{{ checked | to_json }}", "dest": f"{tmp_path}/checked.json"}},
     ]
     inventory = {"all": {"hosts": {"node1": variables}, "children": {name: {"hosts": {"node1": {}}} for name in groups}}}

@@ -15,10 +15,11 @@ import types
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import holds, observation, stored
+from ansible_collections.novacorrente.platform.plugins.module_utils._functions import desired_state
 from ansible_collections.novacorrente.platform.plugins.module_utils._release import model, starts
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.member import Release
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
-from ansible_collections.novacorrente.platform.plugins.modules import desired_state, rollout_lock
+from ansible_collections.novacorrente.platform.plugins.modules import _rollout_lock
 from ansible_collections.novacorrente.platform.programs.watch.fence import Fence
 
 # It never starts. It starts, and fails its gate. It migrates. Its migration fails halfway.
@@ -29,7 +30,6 @@ STATES = {"staged": "stage", "active": "activate", "retired": "retire", "reverte
 STATES.update(proven="record_known_good", reported="report", removed="remove")
 LOCK = {"heartbeat": 0, "lease": 14400, "dead": "", "outvoted": False, "holder": {}}
 LOCK.update(dict.fromkeys(("desired", "checkout", "summary", "intention")))
-OBSERVE = {"histories": False, "closes": False, "resumed": []}
 
 
 @dataclasses.dataclass
@@ -121,17 +121,17 @@ class Host:
         except TreeError as error:
             return {"failed": True, "msg": str(error)}
 
-    def desired_state(self, dry, **given):
+    def desired_state(self, dry, desired, **given):
         self.enter()
         try:
-            return desired_state.act({**OBSERVE, **given}, dry)
+            return desired_state.act(dry, given=desired, **given)
         except docker.EngineError as error:
             return {"failed": True, "msg": str(error)}
 
     def rollout_lock(self, dry, **given):
         if not dry:
             pathlib.Path(self.root, "journal").mkdir(parents=True, exist_ok=True)
-        return rollout_lock.act(f"{self.root}/journal/lock.json", {**LOCK, **given}, dry)
+        return _rollout_lock.act(f"{self.root}/journal/lock.json", {**LOCK, **given}, dry)
 
     def status(self):
         self.enter()

@@ -253,7 +253,7 @@ class Attempt:
     def answer(self, call):
         if call.module == "say":
             return self.make("", "say", lambda: self.world.hear(call.arguments["lines"]))
-        if call.module == "rollout_lock":
+        if call.module == "_rollout_lock":
             return self.lock(call.dry, dict(call.arguments))
         if call.module in ON_CONTROLLER:
             return self.make("", call.module, lambda: self.on_controller(call.module, **call.arguments))

@@ -15,6 +15,8 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from authority import Authority
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.dispatch import addressed
+
 
 @pytest.fixture(scope="session")
 def authority(tmp_path_factory: pytest.TempPathFactory) -> Authority:
@@ -32,9 +34,11 @@ def run_module() -> t.Callable[..., dict[str, t.Any]]:
     """Runs a module of the collection with parameters, and returns the JSON that it prints, ``rc`` added."""
 
     def run(name: str, **params: t.Any) -> dict[str, t.Any]:
+        own = {key: params.pop(key) for key in list(params) if key.startswith("_ansible")}
+        name, params = addressed(name, params)
         module = importlib.import_module(f"ansible_collections.novacorrente.platform.plugins.modules.{name}")
         output = io.StringIO()
-        with patch_module_args(params), contextlib.redirect_stdout(output), pytest.raises(SystemExit) as ended:
+        with patch_module_args({**params, **own}), contextlib.redirect_stdout(output), pytest.raises(SystemExit) as ended:
             module.main()
         result = json.loads(output.getvalue())
         # With this, ansible-core 2.22 tells the controller what to mask. Ansible and our sessions both remove it.

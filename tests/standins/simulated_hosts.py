@@ -278,7 +278,7 @@ class World:
             return {"stdout": json.dumps({"name": "run-0003", "data": {"volumes": ["web/files"]}, "problems": []})}
         if call.command:
             return {"stdout": "open" if "journal/open" in call.command and self.drained.get(call.host) else ""}
-        found = getattr(self, f"on_{call.module}")(call.host, call.dry, **call.arguments)
+        found = getattr(self, f"on_{call.module.lstrip('_')}")(call.host, call.dry, **call.arguments)
         self.check_serving()
         self.ever_reached |= self.reached()
         return found
@@ -297,7 +297,7 @@ class World:
         fails = not member.is_ready(member.here.slot) or (is_compared and member.here.release == ERRS)
         return FAIL if fails else PASS
 
-    def on__app_pages(self, host, _dry, state, details, **_):
+    def on_app_pages(self, host, _dry, state, details, **_):
         member = self.members.get((details.get("tier"), host))
         found = {"replayed": LOSES_PAGES, "watched": ERRS}.get(state)
         return FAIL if member and member.here.release == found else {"observed": {}}

@@ -135,7 +135,7 @@ class World:
         if call.module in ON_CONTROLLER:
             return {}
         if call.module:
-            return getattr(self, f"do_{call.module}")(call.host, call.dry, **call.arguments) or {}
+            return getattr(self, f"do_{call.module.lstrip('_')}")(call.host, call.dry, **call.arguments) or {}
         if "platform-backup " in call.command:
             promise(call.host == BACKUP_HOST, "the backup program was called on another host")
             return self.program(shlex.split(call.command.partition("platform-backup ")[2]), call.given)

@@ -175,7 +175,7 @@ class Attempt:
             answer = self.answer(call, fault)
             self.check_migration(call, answer)
             if fault == "interrupt":
-                if call.module == "rollout_lock" and call.arguments["state"] == "taken":
+                if call.module == "_rollout_lock" and call.arguments["state"] == "taken":
                     self.engine.note_lock(LockAnswer(answer))
                 self.drive(self.engine.abort())
             if fault in ("kill", "kill after", "interrupt"):
@@ -191,7 +191,7 @@ class Attempt:
         if call.arguments.get("key") in ("before_deploy", "after_deploy"):
             promise(self.is_confirmed, "A migration began without a check of the lock.")
             promise(not self.lacks_point, "A migration began without its recovery point.")
-        self.is_confirmed = call.module == "rollout_lock" and "since" in answer
+        self.is_confirmed = call.module == "_rollout_lock" and "since" in answer
 
     def answer(self, call, fault):
         if fault in ("take over", "sleep"):

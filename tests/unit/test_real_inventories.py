@@ -83,4 +83,4 @@ def test_glued_certificates_are_separated(rendered):
 def test_each_playbook_checks_for_that_first(path):
     while "import_playbook" in (first := yaml.safe_load(path.read_text())[0]):
         path = path.parent / first["import_playbook"]
-    assert "lookup('novacorrente.platform.hosts'" in first["hosts"]
+    assert "lookup('novacorrente.platform._hosts'" in first["hosts"]

@@ -24,7 +24,7 @@ from corrente.layout import Host
 from corrente.project import Project, pass_project
 from corrente.remote import RUN, first_answer
 
-PLAN = "lookup('novacorrente.platform.backups', 'restore', tiers=restore_tiers, only=restore_only)"
+PLAN = "lookup('novacorrente.platform._backups', 'restore', tiers=restore_tiers, only=restore_only)"
 
 
 def backup_hosts(project: Project) -> list[Host]:

@@ -13,7 +13,7 @@
           Its members start again. Their earlier releases can no longer be rolled back to.
 
     - name: Remove their containers
-      novacorrente.platform.former_address:
+      novacorrente.platform._former_address:
         {root: "{{ validate_checked.hosts[inventory_hostname].root }}", address: "{{ __address }}"}
 
     - name: Forget the host key of the former address

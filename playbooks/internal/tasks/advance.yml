@@ -1,8 +1,8 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Let the engine go on
-  novacorrente.platform.rollout_run:
-    {do: advance, sequence: "{{ rollout_sequence }}", invocation: "{{ lookup('novacorrente.platform.invocation') }}"}
+  novacorrente.platform._rollout_run:
+    {do: advance, sequence: "{{ rollout_sequence }}", invocation: "{{ lookup('novacorrente.platform._invocation') }}"}
   register: rollout
   run_once: true
 

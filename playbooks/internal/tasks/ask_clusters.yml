@@ -6,7 +6,7 @@
   any_errors_fatal: true
   block:
     - name: List the applications that the inventory no longer has there
-      novacorrente.platform.kubernetes_release: {state: leftovers, cluster: "{{ item }}"}
+      novacorrente.platform._kubernetes_release: {state: leftovers, cluster: "{{ item }}"}
       loop: "{{ handed.clusters }}"
       register: __cluster_asked
 

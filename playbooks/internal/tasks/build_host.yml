@@ -5,16 +5,16 @@
   vars: {__validate_before_images: true}
   block:
     - name: Check the inventory
-      novacorrente.platform.validate: {online: false, fail: false}
+      novacorrente.platform._validate: {online: false, fail: false}
       register: validate_checked
 
     - name: Ask the host
-      novacorrente.platform.preflight: {from_inventory: true, drift: false}
+      novacorrente.platform._preflight: {from_inventory: true, drift: false}
       become: true
       register: validate_asked
 
     - name: Report what was found
-      novacorrente.platform.validate:
+      novacorrente.platform._validate:
         checked: "{{ validate_checked }}"
         preflight: "{{ {inventory_hostname: validate_asked} }}"
 
@@ -34,5 +34,5 @@
 
     # Compilers need signals too.
     - name: Try signals in a container
-      novacorrente.platform.container_test:
+      novacorrente.platform._container_test:
         accepted: "{{ platform_accept_risks | default([], true) }}"

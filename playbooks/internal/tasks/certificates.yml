@@ -11,7 +11,7 @@
       ansible.builtin.include_role: {name: novacorrente.platform.tls, rolespec_validate: false}
 
     - name: Save the CA on the hosts, before any of them depends on a change
-      novacorrente.platform.rollout_run: {do: save_authority}
+      novacorrente.platform._rollout_run: {do: save_authority}
       run_once: true
 
     # The plan decides what a host that does not answer means.

@@ -13,6 +13,6 @@
         msg: "{{ ['WARNING: '] | product(__tls_lines) | map('join') | list }}"
 
     - name: Fail the run for a renewal that failed
-      novacorrente.platform.rollout_run: {do: record, problem: "{{ item }}"}
+      novacorrente.platform._rollout_run: {do: record, problem: "{{ item }}"}
       loop: "{{ __tls_problems }}"
       when: certificates_required | default(false)

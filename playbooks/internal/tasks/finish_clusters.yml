@@ -11,11 +11,11 @@
       vars: {tier: "{{ restrict_application }}"}
 
     - name: Record which data each application has
-      novacorrente.platform.kubernetes_release: {state: noted, cluster: "{{ item }}"}
+      novacorrente.platform._kubernetes_release: {state: noted, cluster: "{{ item }}"}
       loop: "{{ platform_kubernetes | default({}) | list }}"
 
     - name: Remove the applications that are left over, and wait for their pods
-      novacorrente.platform.kubernetes_release: {state: removed, tier: "{{ item.name }}", cluster: "{{ item.cluster }}"}
+      novacorrente.platform._kubernetes_release: {state: removed, tier: "{{ item.name }}", cluster: "{{ item.cluster }}"}
       loop: "{{ app_kubernetes_left | rejectattr('warning') }}"
       loop_control: {label: "{{ item.name }}"}
 
@@ -26,4 +26,4 @@
         app_kubernetes_left: []
   rescue:
     - name: Note what went wrong
-      novacorrente.platform.rollout_run: {do: rescue, what: The end of the rollout in a cluster}
+      novacorrente.platform._rollout_run: {do: rescue, what: The end of the rollout in a cluster}

@@ -4,10 +4,10 @@
 - name: Stop {{ hold_app }}
   ansible.builtin.raw: "{{ hold_command }}"
   vars:
-    hold_command: "{{ lookup('novacorrente.platform.backups', 'stopping', apps=[hold_app]) }}"
+    hold_command: "{{ lookup('novacorrente.platform._backups', 'stopping', apps=[hold_app]) }}"
   when: hold_command | length > 0
   changed_when: true
 
 - name: Stop the pods of {{ hold_app }}
-  novacorrente.platform.kubernetes_release: {state: stopped, tier: "{{ hold_app }}"}
-  when: lookup('novacorrente.platform.backups', 'in clusters', apps=[hold_app]) | length > 0
+  novacorrente.platform._kubernetes_release: {state: stopped, tier: "{{ hold_app }}"}
+  when: lookup('novacorrente.platform._backups', 'in clusters', apps=[hold_app]) | length > 0

@@ -1,12 +1,12 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Check that no host is missing from the inventory
-  novacorrente.platform.state:
+  novacorrente.platform._state:
     step: begin
     hosts: "{{ __state_hosts }}"
     source: "{{ platform_inventory_source | default('') }}"
   vars: &hosts
-    __state_hosts: "{{ lookup('novacorrente.platform.hosts', 'state hosts') }}"
+    __state_hosts: "{{ lookup('novacorrente.platform._hosts', 'state hosts') }}"
     begin_validates: "{{ handed.validates | default(rollout_sequence | default('') in ['deployment', 'validation']) }}"
   run_once: true
 

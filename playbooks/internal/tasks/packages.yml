@@ -11,7 +11,7 @@
       ansible.builtin.include_role: {name: novacorrente.platform.docker, tasks_from: find.yml, rolespec_validate: false}
 
     - name: Begin to install the packages
-      novacorrente.platform.rollout_run:
+      novacorrente.platform._rollout_run:
         {do: install_ahead, roles: [host, docker, registry, prometheus], listed: first_packages}
       register: __host_ahead
   rescue:

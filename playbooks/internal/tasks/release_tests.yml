@@ -6,7 +6,7 @@
   when: not (plan_only | default(false) or test_release_skip | default(false) | bool)
 
 - name: Test the release on a copy of the data, or read the result
-  novacorrente.platform.app_copy: {do: before_rollout, due: "{{ item }}"}
+  novacorrente.platform._app_copy: {do: before_rollout, due: "{{ item }}"}
   loop: "{{ handed.due }}"
   loop_control: {label: "{{ item.app }}"}
   delegate_to: "{{ backup_acting }}"

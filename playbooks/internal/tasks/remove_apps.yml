@@ -23,4 +23,4 @@
       ansible.builtin.include_role: {name: novacorrente.platform.host, rolespec_validate: false}
   rescue:
     - name: Note what went wrong
-      novacorrente.platform.rollout_run: {do: rescue, what: "The removal of applications on {{ inventory_hostname }}"}
+      novacorrente.platform._rollout_run: {do: rescue, what: "The removal of applications on {{ inventory_hostname }}"}

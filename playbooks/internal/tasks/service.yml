@@ -8,5 +8,5 @@
                                      rolespec_validate: "{{ validate_checked is undefined }}"}
   rescue:
     - name: Record what went wrong
-      novacorrente.platform.rollout_run: {do: rescue, what: "{{ tier }} on {{ inventory_hostname }}"}
+      novacorrente.platform._rollout_run: {do: rescue, what: "{{ tier }} on {{ inventory_hostname }}"}
       failed_when: not service_told_later | default(false)

@@ -22,14 +22,14 @@
       ansible.builtin.import_tasks: certificates_report.yml
 
     - name: Say that the site is live
-      novacorrente.platform.rollout_run: {do: live}
+      novacorrente.platform._rollout_run: {do: live}
       run_once: true
       when: handed.is_first and handed.succeeded and __probe_unreached | default([]) | length == 0
 
     - name: Provide the backup agent for volumes
       ansible.builtin.import_tasks: service.yml
       vars: {service: volume_backup}
-      when: inventory_hostname in lookup('novacorrente.platform.catalog').volume_backup.hosts | default([])
+      when: inventory_hostname in lookup('novacorrente.platform._catalog').volume_backup.hosts | default([])
 
     - name: Provide monitoring in the first deployment
       ansible.builtin.include_tasks: monitoring.yml

@@ -8,4 +8,4 @@
       loop_control: {loop_var: aside_tier}
   rescue:
     - name: Note the failure
-      novacorrente.platform.rollout_run: {do: rescue, what: "{{ inventory_hostname }}"}
+      novacorrente.platform._rollout_run: {do: rescue, what: "{{ inventory_hostname }}"}

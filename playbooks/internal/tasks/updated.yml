@@ -1,6 +1,6 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Record the result of the update
-  novacorrente.platform.image_update: {do: end}
+  novacorrente.platform._image_update: {do: end}
   delegate_to: "{{ rollout.keeper }}"
   run_once: true

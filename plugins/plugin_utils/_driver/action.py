@@ -84,7 +84,7 @@ class RolloutAction(CachedModuleAction):
         return answer
 
     def lock(self, rollout: t.Mapping[str, t.Any], state: str, **more: t.Any) -> Result:
-        return self.action("rollout_lock", **calls.lock_of(rollout, state, **more).arguments)
+        return self.action("_rollout_lock", **calls.lock_of(rollout, state, **more).arguments)
 
     def do_renew(self) -> Result:
         """On the lock host. If that cannot be reached, the run still has to come to its end and notify people."""

@@ -16,6 +16,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from .._base import delegates
 from .._base.advice import for_this_user
+from .._base.dispatch import addressed
 from .._base.module_cache import LOST
 from .._catalog.catalog import Catalog
 from .._catalog.sources import COLLECTION
@@ -79,7 +80,8 @@ class Connections:
             delegate._task.check_mode = dry
             delegate._task.no_log = delegate._play_context.no_log = secret
             try:
-                answer = delegate.module(f"{COLLECTION}.{name}", arguments)
+                module, given = addressed(name, arguments)
+                answer = delegate.module(f"{COLLECTION}.{module}", given)
             finally:
                 delegate.cleanup(force=True)
             return {key: answer[key] for key in answer if not key.startswith(("_ansible", "invocation", "exception"))}

@@ -42,7 +42,7 @@ Work = t.Callable[[], Answer]
 SILENCE = 15
 AUDIT = "logger --tag platform-audit --priority authpriv.notice --size 8192"
 # An interrupted run does not wait for these modules, nor for a gate.
-LEFT_RUNNING = ("release", "app_command", "_app_pages")
+LEFT_RUNNING = ("release", "app_command", "app_pages")
 # These steps leave nothing behind.
 TEMPORARY = (steps.Begin, steps.Silence, steps.Backups)
 
@@ -110,14 +110,14 @@ class Driver:
         self.engine.warnings.clear()
 
     def abort(self) -> None:
-        is_taking = any(call.module == "rollout_lock" for _branch, call in self.waiting.values())
+        is_taking = any(call.module == "_rollout_lock" for _branch, call in self.waiting.values())
         if self.site.run.dry or not (is_taking or "run" in self.site.run.record.rollout):
             return
         # The terminal may be gone.
         with contextlib.suppress(OSError):
             self.display.interrupted()
         for future, (_branch, call) in self.waiting.items():
-            is_taking = call.module == "rollout_lock" and call.arguments["state"] == "taken"
+            is_taking = call.module == "_rollout_lock" and call.arguments["state"] == "taken"
             if is_taking and (taken := LockAnswer(future.result())).held:
                 self.engine.note_lock(taken)
             elif call.module and not call.module.endswith("_gate") and call.module not in LEFT_RUNNING:
@@ -175,7 +175,7 @@ class Driver:
                 if objection := self.objection():
                     return done({"refusal": objection})
                 return functools.partial(revisions.admission(self.site.context()), arguments["deployed"])
-            case "probe_program":
+            case "_probe_program":
                 return self.for_probe(arguments["do"], bool(arguments.get("hosts_change")))
             case "report":
                 self.show_warnings()
@@ -189,9 +189,9 @@ class Driver:
                 return dict
             case "alert_silence":
                 return functools.partial(silences.ask, {**arguments, **plain(silences.login_of(self.variables))})
-            case "rollout_lock" if arguments["state"] == "taken":
+            case "_rollout_lock" if arguments["state"] == "taken":
                 return self.for_taking_lock(call.host, arguments["lock_hosts"], call.dry or self.site.checks)
-            case "rollout_lock":
+            case "_rollout_lock":
                 held = lock.on_hosts(self.site.controller, arguments.pop("lock_hosts"), self.site.checks)
                 return functools.partial(held.call, arguments)
         if call.host or call.command:

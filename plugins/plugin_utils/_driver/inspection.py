@@ -30,7 +30,7 @@ def validation_of(variables: Values, loader: DataLoader) -> Validation:
 
 def preflight(session: Channel, arguments: Answer) -> Answer:
     before = time.time()
-    answer = session.module("preflight", arguments)
+    answer = session.module("_preflight", arguments)
     if "findings" in answer:
         tolerance = number(arguments.get("clock_tolerance"), 5)
         answer["findings"] += check_clock(float(answer["time"]), before, time.time(), tolerance)
@@ -54,7 +54,7 @@ def inspect(site: Site, online: bool) -> dict[str, list[str]]:
     roots = {host: {"root": site.value("platform_root", host=host)} for host in hosts}
     drifting = site.ask_hosts(hosts, lambda host, session: session.module("converged", roots[host]))
     for host in hosts:
-        site.session(host).preload("preflight", "rollout_lock", "release", "app_gate", "_app_pages", "cleanup")
+        site.session(host).preload("_preflight", "_rollout_lock", "release", "app_gate")
     validation = validation_of(site.controller.variables(site.hosts[0]), site.inventory.loader)
     checked = plain(validation.of_inventory(online=online))
     if not checked["error_count"]:

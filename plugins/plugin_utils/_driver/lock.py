@@ -30,7 +30,7 @@ def request(controller: AnyController, heartbeat: float = HEARTBEAT) -> Answer:
 def on_hosts(controller: AnyController, roots: t.Mapping[str, str], dry: bool = False) -> Lock:
     """Returns the lock on ``roots``, which has platform_root by lock host. Call it in the main thread."""
     sessions = {host: controller.session(host) for host in hosts_off.present(roots)}
-    return Lock(roots, lambda host, given: sessions[host].module("rollout_lock", given, dry), hosts_off.names())
+    return Lock(roots, lambda host, given: sessions[host].module("_rollout_lock", given, dry), hosts_off.names())
 
 
 def take(controller: AnyController, lock: Lock, asked: Answer, ended: threading.Event) -> Answer:

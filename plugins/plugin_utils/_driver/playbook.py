@@ -28,7 +28,7 @@ class TaskDriver(Driver):
         self.diffs: list[object] = []
 
     def prepare(self, call: Call) -> Work:
-        if call.module == "kubernetes_release":
+        if call.module == "_kubernetes_release":
             variables = self.site.variables(call.host, "platform", "rollout")
             return done(self.controller.run_action(call.module, call.arguments, call.host, variables))
         if call.module == "report":
@@ -52,7 +52,7 @@ class TaskDriver(Driver):
         value = inputs.variables
         given = {"baseline": 0} if do == "start" else {"question": plain(value["__probe_question"])}
         arguments = {"do": do, "directory": value["__probe_directory"], **given}
-        return done(self.controller.run_action("probe_program", arguments, host, inputs.raw))
+        return done(self.controller.run_action("_probe_program", arguments, host, inputs.raw))
 
 
 @contextlib.contextmanager

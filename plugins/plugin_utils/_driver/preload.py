@@ -23,7 +23,7 @@ from .._catalog.sources import COLLECTION, ROLES, own_sources, role_variables, s
 from .action import DEFAULTS
 
 COLLECT_AFTER = 100000
-OWN_LOOKUPS = ("app", "app_accounts", "backups", "catalog", "rollout", "state")
+OWN_LOOKUPS = ("_app", "app_accounts", "_backups", "_catalog", "_rollout", "hosts", "state")
 BUILTIN_LOOKUPS = ("config", "env", "file", "first_found", "items", "template", "varnames", "vars")
 
 
@@ -35,7 +35,7 @@ def preload(files: t.Any) -> None:
         return
     # A run makes many objects and few cycles, and each collection in a worker copies the pages that it visits.
     gc.set_threshold(COLLECT_AFTER)
-    for name in (f"{COLLECTION}.yaml_text", "ansible.builtin.urlsplit"):
+    for name in (f"{COLLECTION}._yaml_text", "ansible.builtin.urlsplit"):
         loader.filter_loader.get(name)
     loader.test_loader.get("ansible.builtin.url")
     for name in (
@@ -50,7 +50,7 @@ def preload(files: t.Any) -> None:
         (loader.shell_loader, "sh"),
     ):
         plugins.get(name, class_only=True)
-    for name in ("rollout_lock", "state"):
+    for name in ("_rollout_lock", "_state"):
         loader.action_loader.get(f"{COLLECTION}.{name}", class_only=True)
     module_cache.version()
     own_sources()

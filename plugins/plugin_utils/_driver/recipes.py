@@ -33,7 +33,7 @@ def renewal(site: Site) -> t.Callable[[], Answer]:
 
     def renew() -> Answer:
         for host, session in sessions.items():
-            answer = session.module("app_copy", {"do": "drill", "request": request})
+            answer = session.module("_app_copy", {"do": "drill", "request": request})
             if answer.get("failed"):
                 cause = f"{host} does not answer." if answer.get("lost") else answer["msg"]
                 warnings.append(drills.not_renewed(cause))

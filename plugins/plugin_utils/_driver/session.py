@@ -17,6 +17,7 @@ import threading
 import typing as t
 
 from .._base import module_cache, module_session
+from .._base.dispatch import addressed
 from .._base.module_cache import LOST
 
 Answer = dict[str, t.Any]
@@ -156,6 +157,7 @@ class Session:
 
     def module(self, name: str, arguments: t.Mapping[str, t.Any], dry: bool = False, secret: bool = False) -> Answer:
         """The host's log does not get the arguments of a ``secret`` call."""
+        name, arguments = addressed(name, arguments)
         own = {"_ansible_check_mode": dry, "_ansible_module_name": f"novacorrente.platform.{name}"}
         own["_ansible_no_log"] = secret
         request = {**request_for(name), "arguments": json.dumps({"ANSIBLE_MODULE_ARGS": {**arguments, **own}})}

@@ -45,7 +45,7 @@ def login_of(variables: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
 
 
 def ask(args: dict[str, t.Any]) -> dict[str, t.Any]:
-    """``args`` and the result are those of the module alert_silence."""
+    """Makes or ends a silence. An Alertmanager that does not answer gives a warning, and no failure."""
     # Few runs need them, and they take long to import.
     from ansible.module_utils.urls import open_url
 

@@ -1,6 +1,6 @@
 ---
 - name: Stage the release
-  novacorrente.platform.rollout_step: {do: stage}
+  novacorrente.platform._rollout_step: {do: stage}
   register: __app_staged
 
 # Applications share this role, and the name after `register` cannot be a variable.

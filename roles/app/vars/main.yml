@@ -1,5 +1,5 @@
 ---
-__app_settings: "{{ lookup('novacorrente.platform.app', tier) }}"
+__app_settings: "{{ lookup('novacorrente.platform._app', tier) }}"
 __app_tier: "{{ __platform_catalog[tier] }}"
 __app_others: "{{ __app_tier.hosts | reject('eq', inventory_hostname) | list }}"
 

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Compare the application with its cluster
-  novacorrente.platform.kubernetes_release:
+  novacorrente.platform._kubernetes_release:
     tier: "{{ tier }}"
     restarted: "{{ __app_kubernetes_restarted }}"
   register: __app_kubernetes_staged

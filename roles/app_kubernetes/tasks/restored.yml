@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # Starts new pods after a restore. The old ones were stopped for it, or their drivers remember the data from before.
 - name: Read the application's release
-  novacorrente.platform.kubernetes_release: {state: reported, tier: "{{ tier }}"}
+  novacorrente.platform._kubernetes_release: {state: reported, tier: "{{ tier }}"}
   register: __app_kubernetes_reported
 
 - name: Replace the pods
@@ -11,14 +11,14 @@
     novacorrente.platform.kubernetes_gate: {phase: final}
   block:
     - name: Run after_restore as a Job
-      novacorrente.platform.kubernetes_release:
+      novacorrente.platform._kubernetes_release:
         state: after_restore
         tier: "{{ tier }}"
         release: "{{ __app_kubernetes_reported.current }}"
   # The maintenance page ends even if the command fails.
   always:
     - name: Apply its release again
-      novacorrente.platform.kubernetes_release:
+      novacorrente.platform._kubernetes_release:
         state: active
         tier: "{{ tier }}"
         release: "{{ __app_kubernetes_reported.current }}"

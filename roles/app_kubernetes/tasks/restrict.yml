@@ -5,7 +5,7 @@
     novacorrente.platform.kubernetes_gate: {phase: final}
   block:
     - name: Replace the pods by ones that require the edge's certificate
-      novacorrente.platform.kubernetes_release: {state: restricted, tier: "{{ tier }}"}
+      novacorrente.platform._kubernetes_release: {state: restricted, tier: "{{ tier }}"}
 
     - name: Wait until the new pods are available
       ansible.builtin.import_tasks: gate.yml

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Run smoke_test as a Job
-  novacorrente.platform.kubernetes_release:
+  novacorrente.platform._kubernetes_release:
     state: smoke_test
     tier: "{{ tier }}"
     release: "{{ platform_release.release }}"

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Apply the release in the cluster
-  novacorrente.platform.kubernetes_release:
+  novacorrente.platform._kubernetes_release:
     state: "{{ rollout_do.state }}"
     tier: "{{ tier }}"
     release: "{{ platform_release.release }}"

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The templates of the role app read this name.
-__app_settings: "{{ lookup('novacorrente.platform.app', tier) }}"  # noqa var-naming[no-role-prefix]
+__app_settings: "{{ lookup('novacorrente.platform._app', tier) }}"  # noqa var-naming[no-role-prefix]
 __app_kubernetes_templates: "{{ role_path | dirname }}/app/templates"
 __app_kubernetes_proxy_image: "{{ app_proxy_image | default(platform_images.haproxy | default('')) }}"
 __app_kubernetes_proxy_files:

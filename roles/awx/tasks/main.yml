@@ -1,7 +1,7 @@
 ---
 - name: Work out the objects
   ansible.builtin.set_fact:
-    __awx: "{{ __awx_settings | novacorrente.platform.awx_objects(__awx_templates, __awx_questions, checks=true) }}"
+    __awx: "{{ __awx_settings | novacorrente.platform._awx_objects(__awx_templates, __awx_questions, checks=true) }}"
   no_log: "{{ __awx_no_log }}"
 
 - name: Refuse settings and inventories that cannot work
@@ -56,7 +56,7 @@
 
 - name: Keep the credentials that were attached in AWX
   ansible.builtin.set_fact:
-    __awx: "{{ __awx_settings | novacorrente.platform.awx_objects(__awx_templates, __awx_questions,
+    __awx: "{{ __awx_settings | novacorrente.platform._awx_objects(__awx_templates, __awx_questions,
       stored=__awx_read.results | map(attribute='json.results') | flatten) }}"
   no_log: "{{ __awx_no_log }}"
 

@@ -30,7 +30,7 @@
       loop: "{{ __awx.notifications }}"
       loop_control: {label: "{{ item.name }}"}
       register: __awx_made_notifications
-      when: awx_update_secrets | bool or item | novacorrente.platform.awx_notification_differs(__awx_read.results[1].json.results)
+      when: awx_update_secrets | bool or item | novacorrente.platform._awx_notification_differs(__awx_read.results[1].json.results)
       no_log: "{{ __awx_no_log }}"
       ignore_errors: true
 

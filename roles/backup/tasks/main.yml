@@ -5,7 +5,7 @@
   when: __backup_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install restic, its server and the clients
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: "{{ __backup_packages }}"
   register: __backup_installed
   when: __backup_lacks_packages and not __backup_lacks_source
@@ -61,14 +61,14 @@
 - name: Install the backup service beside the members of Neo4j
   ansible.builtin.include_tasks: neo4j_member.yml
   loop: >-
-    {{ __backup_members | reject('in', lookup('novacorrente.platform.hosts', 'off')) | list
-       if inventory_hostname == lookup('novacorrente.platform.hosts', 'acting', group='backup')
+    {{ __backup_members | reject('in', lookup('novacorrente.platform._hosts', 'off')) | list
+       if inventory_hostname == lookup('novacorrente.platform._hosts', 'acting', group='backup')
           and __backup_only_reads is undefined else [] }}
   loop_control:
     loop_var: __backup_member
 
 - name: Tell the drill how to start the applications
-  novacorrente.platform.app_copy: {do: drill}
+  novacorrente.platform._app_copy: {do: drill}
   when: not ansible_check_mode and __backup_only_reads is undefined
 
 - name: Keep the services and the timers running

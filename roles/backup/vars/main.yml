@@ -26,7 +26,7 @@ __backup_server_settings: /etc/restic-rest-server/platform
 __backup_metrics: /var/lib/platform-backup/metrics
 
 # The tiers with a backup driver, from their descriptors.
-__backup_tiers: "{{ lookup('novacorrente.platform.backups') }}"
+__backup_tiers: "{{ lookup('novacorrente.platform._backups') }}"
 
 # The settings of each driver of platform-backup. A driver takes them from the first member of its tier. Only those of present tiers are evaluated.
 __backup_drivers:
@@ -186,7 +186,7 @@ __backup_check_schedule: [/bin/sh, -c, 'systemd-analyze calendar "$(sed -n s/^On
 __backup_escrow: >-
   {%- set found = namespace(secrets={}) -%}
   {%- set vault = lookup('ansible.builtin.file', __backup_vault) | replace('!vault', '') | from_yaml if __backup_vault is ansible.builtin.exists else {} -%}
-  {%- for name in query('novacorrente.platform.secret_names', 'optional') + vault | list -%}
+  {%- for name in query('novacorrente.platform._secret_names', 'optional') + vault | list -%}
   {%- for host in groups['all'] if name not in found.secrets and hostvars[host][name] is defined -%}
   {%- set found.secrets = dict(found.secrets, **{name: hostvars[host][name]}) -%}
   {%- endfor -%}

@@ -46,7 +46,7 @@
   when: __platform_registries | length > 0
 
 - name: Install the engine
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: "{{ __docker_missing }}"
   when:
     - __docker_missing | length > 0

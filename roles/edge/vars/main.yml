@@ -1,6 +1,6 @@
 ---
 __edge_root: "{{ platform_root }}/edge"
-__edge_routing: "{{ __platform_catalog | novacorrente.platform.edge_routing(hostvars, platform_domain, __edge_overrides, __edge_unrouted | default([])) }}"
+__edge_routing: "{{ __platform_catalog | novacorrente.platform._edge_routing(hostvars, platform_domain, __edge_overrides, __edge_unrouted | default([])) }}"
 # Two backends have variables of this role beside their descriptors.
 __edge_overrides: "{{ __edge_s3 | combine(__edge_api if __platform_example_api else {}) }}"
 __edge_api:
@@ -38,15 +38,15 @@ __edge_tcp_offset: 400
 __edge_front: "{{ 'health' if __edge_balanced else 'keepalived' }}"
 
 __edge_protection: >-
-  {{ __platform_catalog | novacorrente.platform.edge_protection({'edge_waf_mode': edge_waf_mode, 'edge_waf_applications': edge_waf_applications,
+  {{ __platform_catalog | novacorrente.platform._edge_protection({'edge_waf_mode': edge_waf_mode, 'edge_waf_applications': edge_waf_applications,
      'edge_waf_exclusions': edge_waf_exclusions, 'edge_limits': edge_limits, 'edge_ban_after': edge_ban_after | int,
      'edge_max_body_mib': edge_max_body_mib | int, 'edge_waf_lenient': edge_waf_lenient | bool}) }}
-__edge_rule_files: "{{ edge_waf_rule_set | novacorrente.platform.edge_rule_set('release/config/nginx/crs') }}"
+__edge_rule_files: "{{ edge_waf_rule_set | novacorrente.platform._edge_rule_set('release/config/nginx/crs') }}"
 __edge_page_files: >-
   {{ dict(['release/config/nginx/pages/'] | product(edge_error_pages, ['.html']) | map('join') | zip(edge_error_pages.values())) }}
 __edge_login_files: >-
   {{ dict(['live/private/logins-'] | product(__edge_routing.guarded) | map('join')
-          | zip(query('novacorrente.platform.app', *__edge_routing.guarded, part='logins') if __edge_routing.guarded else [])) }}
+          | zip(query('novacorrente.platform._app', *__edge_routing.guarded, part='logins') if __edge_routing.guarded else [])) }}
 __edge_files: "{{ __edge_rule_files | combine(__edge_page_files, __edge_login_files) }}"
 __edge_tcp_ports: "{{ __edge_routing.backends | map(attribute='streams') | flatten | map(attribute='port') | sort }}"
 __edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so

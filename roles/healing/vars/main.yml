@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
-__healing_tiers: "{{ __platform_catalog | novacorrente.platform.healing_tiers(host=inventory_hostname, hostvars=hostvars, excluded=healing_excluded) }}"
-__healing_lock_hosts: "{{ lookup('novacorrente.platform.hosts', 'lock hosts') }}"
+__healing_tiers: "{{ __platform_catalog | novacorrente.platform._healing_tiers(host=inventory_hostname, hostvars=hostvars, excluded=healing_excluded) }}"
+__healing_lock_hosts: "{{ lookup('novacorrente.platform._hosts', 'lock hosts') }}"
 # Only with several lock hosts does a run go on without a host, which then misses it.
 __healing_fences: "{{ __healing_lock_hosts | length > 1 }}"
 __healing_near: "{{ __healing_tiers.values() | map(attribute='hosts') | flatten }}"

@@ -16,7 +16,7 @@
       ignore_errors: true
 
     - name: Run Lynis, ssh-audit and the TLS check
-      novacorrente.platform.host_audit:
+      novacorrente.platform._host_audit:
         address: "{{ __platform_ip }}"
         ssh_port: "{{ host_ssh_port }}"
         tls_ports: "{{ __host_tiers | selectattr('kind', 'eq', 'edge') | map(attribute='ports') | flatten | selectattr('tls') | selectattr('monitored')
@@ -35,8 +35,8 @@
           seen: "{{ __host_seen }}"
 
     - name: Connect to the ports of the other hosts
-      novacorrente.platform.host_audit:
-        targets: "{{ __host_audited | novacorrente.platform.audit_targets(inventory_hostname) }}"
+      novacorrente.platform._host_audit:
+        targets: "{{ __host_audited | novacorrente.platform._audit_targets(inventory_hostname) }}"
       register: __host_reached
       failed_when: false
 
@@ -46,7 +46,7 @@
 
     - name: Evaluate the audit
       ansible.builtin.set_fact:
-        host_audit_result: "{{ __host_audited | novacorrente.platform.audit_report('Audit of ' ~ platform_name ~ now(true, ', %Y-%m-%d %H:%M UTC')) }}"
+        host_audit_result: "{{ __host_audited | novacorrente.platform._audit_report('Audit of ' ~ platform_name ~ now(true, ', %Y-%m-%d %H:%M UTC')) }}"
       run_once: true  # noqa run-once -- no host is asked
 
 - name: Write the report

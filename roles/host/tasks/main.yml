@@ -4,7 +4,7 @@
   when: __host_ahead is not defined
 
 - name: Install the packages
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: "{{ __host_packages }}"
     cache_valid_time: "{{ host_apt_cache_hours | int * 3600 }}"
   when: __host_packages | difference(__host_local.packages | default([])) | length > 0

@@ -1,7 +1,7 @@
 ---
 # The work of a host that is out of service: packages, the engine's restart, a reboot. Only what is due is done. Included by roles/rollout/tasks/work.yml.
 - name: Upgrade packages and restart the engine where that is due
-  novacorrente.platform.host_work:
+  novacorrente.platform._host_work:
     state: done
     packages: "{{ host_maintain_packages }}"
     reboot: "{{ host_maintain_reboot }}"
@@ -19,7 +19,7 @@
   when: (host_maintained.due | default({})).reboot | default([]) | length > 0
 
 - name: Verify the result of the reboot
-  novacorrente.platform.host_work:
+  novacorrente.platform._host_work:
     state: rebooted
     root: "{{ platform_root }}"
   register: host_afterwards

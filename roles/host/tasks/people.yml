@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Manage the accounts of people
-  novacorrente.platform.host_people:
+  novacorrente.platform._host_people:
     people: "{{ __host_people | map(attribute='name') }}"
     login: "{{ __host_login }}"
   # The data tiers remove the logins of those in `former`.
@@ -34,8 +34,8 @@
 - name: Warn of the hosts that keep the former access
   ansible.builtin.debug:
     msg: >-
-      WARNING: {{ lookup('novacorrente.platform.hosts', 'off') | join(', ') }} is off, and has missed this change of platform_people.
+      WARNING: {{ lookup('novacorrente.platform._hosts', 'off') | join(', ') }} is off, and has missed this change of platform_people.
       A person, role or key that you have removed keeps its access there. Run `corrente deploy` as soon as the host is back.
   when:
     - __host_people_files is changed
-    - lookup('novacorrente.platform.hosts', 'off') | length > 0
+    - lookup('novacorrente.platform._hosts', 'off') | length > 0

@@ -24,7 +24,7 @@
     that:
       - __host_login != 'root'
       - not (ansible_password | default(ansible_ssh_pass | default(false)))
-      - __host_client == '' or __host_client | novacorrente.platform.in_networks(__host_ssh_networks)
+      - __host_client == '' or __host_client | novacorrente.platform._in_networks(__host_ssh_networks)
       - __host_port == '' or __host_port | int == host_ssh_port | int
     fail_msg: >-
       After this run nobody may log in as root, with a password, from outside host_ssh_networks and
@@ -48,7 +48,7 @@
 
 # After a power cut, for instance. apt refuses to install anything until then, here and in the roles that follow.
 - name: Finish what dpkg was interrupted in
-  novacorrente.platform.host_work:
+  novacorrente.platform._host_work:
     state: done
     packages: unfinished
     reboot: "false"

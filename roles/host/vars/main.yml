@@ -92,11 +92,11 @@ __host_sysctl:
   kernel.unprivileged_bpf_disabled: 1
 
 __host_firewall: >-
-  {{ __platform_catalog | novacorrente.platform.host_firewall(host=inventory_hostname, groups=groups, hostvars=hostvars,
+  {{ __platform_catalog | novacorrente.platform._host_firewall(host=inventory_hostname, groups=groups, hostvars=hostvars,
      operations=platform_operations_networks, variables=__platform_port_variables, extra=host_firewall_extra_rules,
      people=__host_confined_uids | length > 0, vip=platform_vip,
      balanced=edge_load_balancer_networks | default([]) | length > 0)
-     | novacorrente.platform.behind_load_balancer(edge_load_balancer_networks | default([]), edge_proxy_protocol | default(false) | bool) }}
+     | novacorrente.platform._behind_load_balancer(edge_load_balancer_networks | default([]), edge_proxy_protocol | default(false) | bool) }}
 # By the interface, which nobody outside can forge: a network keeps its addresses when platform_container_networks changes.
 __host_firewall_containers: "{{ host_firewall_bridges | map('regex_replace', '^(.*)$', ' iifname \"\\1\"') | list }}"
 # Whose connections are not counted.

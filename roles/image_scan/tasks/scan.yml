@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: List the images of the host's releases
-  novacorrente.platform.release_images:
+  novacorrente.platform._release_images:
     root: "{{ platform_root }}"
   become: true
   register: image_scan_listed
@@ -9,7 +9,7 @@
   failed_when: false
 
 - name: Scan the images
-  novacorrente.platform.image_scan:
+  novacorrente.platform._image_scan:
     images: "{{ __image_scan_current if __image_scan_running else omit }}"
     known: "{{ [] if __image_scan_running else __image_scan_known }}"
     tier: "{{ tier | default('') }}"

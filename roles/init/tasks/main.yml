@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Write the project and lock its images
-  novacorrente.platform.project:
+  novacorrente.platform._project:
     directory: "{{ init_directory }}"
     lock_images: "{{ init_lock_images }}"
     answers:

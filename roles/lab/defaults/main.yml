@@ -21,6 +21,6 @@ lab_hosts:
 lab_add_only: false
 lab_user: operator
 lab_boot_timeout: 120
-lab_secrets: "{{ query('novacorrente.platform.secret_names') }}"
+lab_secrets: "{{ query('novacorrente.platform._secret_names') }}"
 lab_secret_length: 40
 lab_secure_logging: true

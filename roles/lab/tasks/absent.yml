@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Remove the hosts and their network
-  novacorrente.platform.lab_hosts:
+  novacorrente.platform._lab_hosts:
     state: absent
     engine: "{{ lab_engine }}"
     name: "{{ lab_name }}"

@@ -15,7 +15,7 @@
     creates: "{{ __lab_escrow }}"
 
 - name: Create and start the hosts
-  novacorrente.platform.lab_hosts:
+  novacorrente.platform._lab_hosts:
     engine: "{{ lab_engine }}"
     name: "{{ lab_name }}"
     hosts: "{{ lab_hosts }}"

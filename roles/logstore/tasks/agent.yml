@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On each host, after the role prometheus has gathered the facts and written platform-watch.
 - name: Install rsyslog
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: "{{ __logstore_packages }}"
   register: __logstore_installed
   when: __logstore_packages is not subset(ansible_facts.ansible_local.platform.packages | default([]))

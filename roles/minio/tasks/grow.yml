@@ -3,7 +3,7 @@
 # The steps of playbooks/minio_grow.yml on all hosts. After a problem on any host, no further block begins.
 - name: Test the backup while the node serves
   when: &no_problem
-    - lookup('novacorrente.platform.hosts', 'names') | difference(ansible_play_hosts) | length == 0
+    - lookup('novacorrente.platform._hosts', 'names') | difference(ansible_play_hosts) | length == 0
     - ansible_play_hosts | map('extract', hostvars, 'rollout_problems') | flatten | length == 0
   vars: &state
     __minio_is_old: "{{ inventory_hostname == __minio_old_host }}"
@@ -46,7 +46,7 @@
       when: __minio_is_old
 
     - name: Check that the backup covers the drive
-      novacorrente.platform.minio_drive:
+      novacorrente.platform._minio_drive:
         path: "{{ __minio_old_drive }}"
         buckets: "{{ __minio_restored }}"
       when: __minio_is_old
@@ -80,7 +80,7 @@
   block:
     - name: Hold the applications that use S3
       ansible.builtin.import_tasks: ../../../playbooks/internal/tasks/hold.yml
-      vars: {hold_apps: "{{ lookup('novacorrente.platform.backups', 'users', tiers=['minio']) }}"}
+      vars: {hold_apps: "{{ lookup('novacorrente.platform._backups', 'users', tiers=['minio']) }}"}
       when: __minio_old_host is truthy
   rescue: *failure
 
@@ -98,7 +98,7 @@
       when: __minio_is_old
 
     - name: Check that nothing was written after the backup
-      novacorrente.platform.minio_drive:
+      novacorrente.platform._minio_drive:
         path: "{{ __minio_old_drive }}"
         buckets: "{{ __minio_restored }}"
         moment: "{{ __minio_manifest.to }}"

@@ -76,5 +76,5 @@
     __minio_running: >-
       {{ dict(ansible_play_hosts | zip(ansible_play_hosts | map('extract', hostvars, '__minio_tiers'))) }}
     __minio_empty: >-
-      {{ lookup('novacorrente.platform.backups', 'recovery', tiers=['minio'], running=__minio_running, before={})
+      {{ lookup('novacorrente.platform._backups', 'recovery', tiers=['minio'], running=__minio_running, before={})
          | dict2items | selectattr('value', 'none') | map(attribute='key') | reject('eq', 'minio') | list }}

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On each node of the cluster. The old drive stays, so its host needs as much room as the others.
 - name: Check that the drives have room for the objects
-  novacorrente.platform.minio_drive:
+  novacorrente.platform._minio_drive:
     cluster:
       size: "{{ __minio_saved.values() | map(attribute='bytes', default=0) | sum }}"
       nodes: "{{ groups['minio'] | length }}"

@@ -18,7 +18,7 @@
   environment: "{{ __platform_tunnel_environment }}"
   become: false
   vars:
-    __minio_people: "{{ __platform_people | novacorrente.platform.people_accounts('s3') }}"
+    __minio_people: "{{ __platform_people | novacorrente.platform._people_accounts('s3') }}"
     __minio_app_buckets: "{{ __minio_apps | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten | unique
       | reject('in', minio_buckets | map(attribute='name') | list) | list }}"
     ansible_become: false

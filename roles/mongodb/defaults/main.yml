@@ -8,7 +8,7 @@ mongodb_root: "{{ platform_root }}/mongodb"
 mongodb_memory_limit: "{{ __platform_catalog.mongodb.limits.mongodb_memory_limit | default('1024m') }}"
 mongodb_cpu_limit: 2.0
 # Half of what is left of the limit after 1 GiB, as the server itself would take of a machine's memory.
-mongodb_cache_gb: "{{ [0.25, ((mongodb_memory_limit | novacorrente.platform.size_in_bytes(0)) / 1073741824 - 1) / 2] | max | round(2) }}"
+mongodb_cache_gb: "{{ [0.25, ((mongodb_memory_limit | novacorrente.platform._size_in_bytes(0)) / 1073741824 - 1) / 2] | max | round(2) }}"
 mongodb_max_connections: 2048
 mongodb_open_files: 64000
 mongodb_oplog_mb: 2048

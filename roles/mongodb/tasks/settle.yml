@@ -10,7 +10,7 @@
     settings: "{{ mongodb_replication_settings }}"
     roles: "{{ mongodb_roles }}"
     users: "{{ mongodb_users + query('novacorrente.platform.app_accounts', 'mongodb')
-      + (__platform_people | novacorrente.platform.people_accounts('mongodb')).users
+      + (__platform_people | novacorrente.platform._people_accounts('mongodb')).users
       + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
     tracked: "{{ mongodb_users | map(attribute='name') | reject('in', __platform_own_logins) | list }}"
     indexes: "{{ mongodb_indexes }}"

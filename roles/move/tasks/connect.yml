@@ -20,15 +20,15 @@
   block:
     # The images are still in the old server's registry.
     - name: Check the inventory  # noqa var-naming[no-role-prefix] -- the role validate gives the result this name
-      novacorrente.platform.validate: {online: false, fail: false}
+      novacorrente.platform._validate: {online: false, fail: false}
       register: validate_checked
 
     - name: Ask the new server
-      novacorrente.platform.preflight: {from_inventory: true, drift: false}
+      novacorrente.platform._preflight: {from_inventory: true, drift: false}
       register: __move_asked
 
     - name: Report what was found
-      novacorrente.platform.validate:
+      novacorrente.platform._validate:
         checked: "{{ validate_checked }}"
         preflight: "{{ {inventory_hostname: {'findings': __move_asked.findings}} }}"
 

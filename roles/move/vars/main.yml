@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 __move_edge: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='name') | first | default('') }}"
-__move_members: "{{ lookup('novacorrente.platform.rollout', 'members') | map('extract', __platform_catalog) }}"
+__move_members: "{{ lookup('novacorrente.platform._rollout', 'members') | map('extract', __platform_catalog) }}"
 __move_registry: "{{ registry_directory | default('/var/lib/docker-registry') }}"
 # Platform in programs/move/records.py.
 __move_platform:

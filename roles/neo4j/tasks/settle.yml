@@ -8,7 +8,7 @@
     ca_certificate: "{{ platform_ca_certificate }}"
     password: "{{ neo4j_password }}"
     previous_password: "{{ neo4j_previous_password | default(omit) }}"
-    users: "{{ __neo4j_present + (__platform_people | novacorrente.platform.people_accounts('neo4j ' ~ neo4j_edition)).users
+    users: "{{ __neo4j_present + (__platform_people | novacorrente.platform._people_accounts('neo4j ' ~ neo4j_edition)).users
       + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
     tracked: "{{ neo4j_users | map(attribute='name') | reject('in', __platform_own_logins) | list }}"
     constraints: "{{ neo4j_constraints }}"

@@ -5,7 +5,7 @@ platform_root: /srv/platform
 platform_address: "{{ ansible_host | default(inventory_hostname) | novacorrente.platform.ipv4 }}"
 # For tasks. Templates get platform_address itself resolved.
 __platform_ip: "{{ platform_address | novacorrente.platform.ipv4 }}"
-__platform_hosts: "{{ lookup('novacorrente.platform.hosts', 'names') }}"
+__platform_hosts: "{{ lookup('novacorrente.platform._hosts', 'names') }}"
 platform_domain: platform.example.org
 platform_derive_settings: false
 # LOCAL_VIP of plugins/plugin_utils/_base/addresses.py. Only the edge host itself reaches this address.
@@ -16,11 +16,11 @@ platform_time_zone: Etc/UTC
 platform_operations_networks: []
 platform_ssh_tunnel: false
 # The file with the tunnel's routes, and the environment of a task that runs on the controller and connects to a service.
-__platform_tunnel: "{{ lookup('novacorrente.platform.hosts', 'tunnel') if __platform_diverts else '' }}"
+__platform_tunnel: "{{ lookup('novacorrente.platform._hosts', 'tunnel') if __platform_diverts else '' }}"
 __platform_tunnel_environment: >-
-  {{ lookup('novacorrente.platform.hosts', 'tunnel environment') if __platform_diverts else {} }}
+  {{ lookup('novacorrente.platform._hosts', 'tunnel environment') if __platform_diverts else {} }}
 # While a host is off, that file may also redirect the registry to a standby.
-__platform_diverts: "{{ platform_ssh_tunnel | bool or lookup('novacorrente.platform.hosts', 'off') | length > 0 }}"
+__platform_diverts: "{{ platform_ssh_tunnel | bool or lookup('novacorrente.platform._hosts', 'off') | length > 0 }}"
 platform_container_networks: 198.19.0.0/17
 platform_registry: "{{ groups['registry'][:1] | novacorrente.platform.addresses(hostvars) | first ~ ':5000' if groups['registry'] | default([]) else '' }}"
 # The addresses of the first registry and its standbys. Empty without a standby.
@@ -31,7 +31,7 @@ platform_images: {}
 platform_pki_dir: "{{ lookup('novacorrente.platform.state', 'pki') }}"
 platform_verified_backup: "{{ lookup('novacorrente.platform.state', 'verified_backup') }}"
 platform_state_hosts: >-
-  {{ lookup('novacorrente.platform.hosts', 'lock hosts') if platform_derive_settings | bool else [] }}
+  {{ lookup('novacorrente.platform._hosts', 'lock hosts') if platform_derive_settings | bool else [] }}
 platform_inventory_source: ""
 platform_make_missing: false
 platform_presets: true
@@ -40,7 +40,7 @@ platform_ca_certificate: "{{ lookup('ansible.builtin.file', platform_pki_dir ~ '
 # Who is trusted, whichever of them issues: in the second phase of a CA's replacement they change places only.
 __platform_authorities: "{{ platform_ca_certificate | regex_findall('(?s)-----BEGIN CERTIFICATE-----.+?-----END CERTIFICATE-----') | sort | join('\n') }}"
 platform_leaf_certificate: "{{ __platform_leaf | regex_search('(?s)-----BEGIN CERTIFICATE-----.+-----END CERTIFICATE-----') | default('', true) }}"
-platform_leaf_key: "{{ __platform_leaf | novacorrente.platform.pem_private_key(platform_ca_passphrase) if __platform_leaf else '' }}"
+platform_leaf_key: "{{ __platform_leaf | novacorrente.platform._pem_private_key(platform_ca_passphrase) if __platform_leaf else '' }}"
 # The edge shows the public certificate where ACME has brought one.
 __platform_leaf_file: "{{ platform_pki_dir ~ '/acme/platform.pem' if tier | default('') == 'edge' and (platform_pki_dir ~ '/acme/platform.pem') is file
   else platform_pki_dir ~ '/hosts/' ~ inventory_hostname ~ '/' ~ tier | default('') ~ '.pem' }}"
@@ -81,7 +81,7 @@ __platform_volume_password: "{{ ('restore of volumes/' ~ platform_app_secret) | 
 platform_second_app_secret: ""
 platform_max_header_kib: 32
 platform_extra_tiers: {}
-__platform_catalog: "{{ lookup('novacorrente.platform.catalog') }}"
+__platform_catalog: "{{ lookup('novacorrente.platform._catalog') }}"
 # Names of all applications, and of those that presets have made.
 __platform_applications: "{{ __platform_catalog.values() | selectattr('backup.data_name') | map(attribute='name') }}"
 __platform_example: "{{ __platform_catalog.values() | selectattr('example') | map(attribute='name') }}"
@@ -205,7 +205,7 @@ platform_health_check_factor: 1
 # Many templates read this, so a small inventory needs no lookup.
 platform_light_idle: >-
   {{ platform_derive_settings | bool
-     and (groups['all'] | length <= 3 or lookup('novacorrente.platform.hosts', 'names') | length <= 3) }}
+     and (groups['all'] | length <= 3 or lookup('novacorrente.platform._hosts', 'names') | length <= 3) }}
 # Containers with this annotation share one shim of containerd, as those of a pod do.
 __platform_shared_shim: io.containerd.runc.v2.group=novacorrente
 __platform_on_demand: /bin/bash /usr/local/lib/platform/on-demand

@@ -28,7 +28,7 @@
   when: not ansible_check_mode
   block:
     - name: Check that the image has the extensions of the databases
-      novacorrente.platform.postgresql_image:
+      novacorrente.platform._postgresql_image:
         image: "{{ postgresql_image }}"
         directory: "{{ __postgresql_root }}"
         address: "{{ __postgresql_addresses[inventory_hostname] }}:{{ __postgresql_ports.server }}"

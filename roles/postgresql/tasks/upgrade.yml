@@ -1,7 +1,7 @@
 ---
 # The steps of playbooks/postgresql_upgrade.yml. After a problem on any host, no further step begins.
 - name: Upgrade PostgreSQL
-  when: __postgresql_lost | length == 0 and lookup('novacorrente.platform.rollout', 'succeeded')
+  when: __postgresql_lost | length == 0 and lookup('novacorrente.platform._rollout', 'succeeded')
   vars:
     __postgresql_backup_hosts: "{{ groups['backup'][:1] if __postgresql_upgrade.backup == 'true' else [] }}"
     __postgresql_lost: "{{ (__postgresql_hosts + __postgresql_backup_hosts) | difference(ansible_play_hosts) }}"

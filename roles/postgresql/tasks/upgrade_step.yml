@@ -1,6 +1,6 @@
 ---
 - name: "Run a step of the major upgrade: {{ __postgresql_step }}"
-  novacorrente.platform.postgresql_upgrade:
+  novacorrente.platform._postgresql_upgrade:
     step: "{{ __postgresql_step }}"
     cluster: "{{ __postgresql_cluster }}"
     member: "{{ inventory_hostname }}"

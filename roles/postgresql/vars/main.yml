@@ -23,7 +23,7 @@ __postgresql_addresses: "{{ dict(__postgresql_hosts | zip(__postgresql_hosts | n
 __postgresql_backed_up: "{{ groups['backup'] | default([]) | length > 0 }}"
 
 __postgresql_config: >-
-  {{ postgresql_parameters | novacorrente.platform.postgresql_config(
+  {{ postgresql_parameters | novacorrente.platform._postgresql_config(
        extensions=postgresql_extensions, locked=registry_locked | default({}),
        members=__postgresql_hosts | length, memory=postgresql_memory_limit,
        cpus=[postgresql_cpu_limit | float, platform_host_cpus | default(0) | int or postgresql_cpu_limit | float] | min,

@@ -1,7 +1,7 @@
 ---
 # Ends the probe, writes the reports and sets `probe_report` on all hosts of the play. Works after a run that was killed, too.
 - name: End the probe and write its report
-  novacorrente.platform.probe_program:
+  novacorrente.platform._probe_program:
     do: stop
     directory: "{{ __probe_directory }}"
     question: "{{ __probe_question }}"

@@ -1,12 +1,12 @@
 ---
 __probe_plan: >-
-  {{ __platform_catalog | novacorrente.platform.probe_plan(
+  {{ __platform_catalog | novacorrente.platform._probe_plan(
        rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default({}), sessions=__probe_sessions,
        reaches_tcp=platform_s3_address | length > 0 or not edge_load_balancer_networks | default([])) }}
 __probe_with_session: "{{ __platform_catalog.values() | selectattr('probe.session') | map(attribute='name') }}"
 # They have passwords.
 __probe_sessions: >-
-  {{ dict(__probe_with_session | zip(query('novacorrente.platform.app', *__probe_with_session, part='probe_session')))
+  {{ dict(__probe_with_session | zip(query('novacorrente.platform._app', *__probe_with_session, part='probe_session')))
      if __probe_with_session else {} }}
 
 # Where the client writes. On another machine than the controller that is a directory of the user's own, from which the samples are fetched.
@@ -20,7 +20,7 @@ __probe_client:
   max_seconds: "{{ probe_max_seconds | int }}"
   sessions: "{{ __probe_sessions }}"
   maintenance_tokens: >-
-    {{ dict(__probe_routed | zip(query('novacorrente.platform.app', *__probe_routed, part='maintenance_token'))) }}
+    {{ dict(__probe_routed | zip(query('novacorrente.platform._app', *__probe_routed, part='maintenance_token'))) }}
 __probe_routed: "{{ __probe_plan.http.values() | flatten | map(attribute='tier') | union(__probe_with_session) }}"
 
 # How the client reaches each system. The role of a tier says so in templates/probe.yml.j2.

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Send a test alert through each channel
-  novacorrente.platform.alert_test:
+  novacorrente.platform._alert_test:
     url: "{{ __prometheus_alertmanager_url }}"
     only: "{{ __prometheus_test_only }}"
   register: __prometheus_tested

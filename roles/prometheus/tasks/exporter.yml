@@ -6,7 +6,7 @@
   when: __prometheus_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install the exporter
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: "{{ __prometheus_missing_exporters }}"
   register: __prometheus_installed
   when: __prometheus_missing_exporters | length > 0

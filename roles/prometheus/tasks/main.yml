@@ -5,7 +5,7 @@
   when: __prometheus_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install Prometheus and what belongs to it
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: "{{ __prometheus_packages }}"
   register: __prometheus_installed
   when: __prometheus_packages is not subset(__prometheus_local.packages | default([]))

@@ -6,7 +6,7 @@ __prometheus_packages: [prometheus, prometheus-alertmanager, prometheus-blackbox
 __prometheus_settings: /etc/prometheus/platform
 # The packages' user. A dry run on a bare host does not have it.
 __prometheus_user: "{{ 'root' if ansible_check_mode and __prometheus_installed is changed else 'prometheus' }}"
-__prometheus_tiers: "{{ __platform_catalog | novacorrente.platform.monitoring(groups=groups, hostvars=hostvars, variables=__platform_port_variables) }}"
+__prometheus_tiers: "{{ __platform_catalog | novacorrente.platform._monitoring(groups=groups, hostvars=hostvars, variables=__platform_port_variables) }}"
 # How alerts are told of. Templates of Alertmanager.
 __prometheus_alert_title: !unsafe '[{{ .CommonLabels.platform }}] {{ .Status }}: {{ .GroupLabels.alertname }}{{ with .GroupLabels.tier }} ({{ . }}){{ end }}'
 __prometheus_alert_text: !unsafe "{{ range .Alerts }}{{ .Labels.severity }}: {{ .Annotations.summary }}\n{{ end }}"
@@ -22,7 +22,7 @@ __prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is fi
 __prometheus_edge_name: "{{ '' if __prometheus_edge_is_public else __platform_edge_name }}"
 __prometheus_edges: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten }}"
 __prometheus_routing: >-
-  {{ __platform_catalog | novacorrente.platform.alert_routing(channels=__prometheus_channels, oncall=__prometheus_oncall, heartbeat=prometheus_heartbeat_url) }}
+  {{ __platform_catalog | novacorrente.platform._alert_routing(channels=__prometheus_channels, oncall=__prometheus_oncall, heartbeat=prometheus_heartbeat_url) }}
 # No channel of the inventory can have this name.
 __prometheus_channels: "{{ [__prometheus_plain_channel] + prometheus_channels }}"
 __prometheus_plain_channel:
@@ -42,7 +42,7 @@ __prometheus_alertmanager_url: "https://{{ __platform_ip }}:9093"
 __prometheus_alertmanagers: >-
   {{ groups['prometheus'] | sort | novacorrente.platform.addresses(hostvars) if platform_alert_routing | bool else [platform_address] }}
 __prometheus_uptime: >-
-  {{ __platform_catalog | novacorrente.platform.uptime_targets(domain=platform_domain, objective=prometheus_uptime_objective | float,
+  {{ __platform_catalog | novacorrente.platform._uptime_targets(domain=platform_domain, objective=prometheus_uptime_objective | float,
                                                                objectives=prometheus_uptime_objectives) if platform_uptime | bool else {} }}
 __prometheus_uptime_seconds: 10
 __prometheus_has_more_rules: >-
@@ -50,7 +50,7 @@ __prometheus_has_more_rules: >-
      or __prometheus_uptime | length > 0 }}
 __prometheus_reports: /var/lib/platform-reports
 __prometheus_dashboards: >-
-  {{ __platform_catalog | novacorrente.platform.grafana_dashboards(
+  {{ __platform_catalog | novacorrente.platform._grafana_dashboards(
        switches=['platform_'] | product(__prometheus_on | dict2items | selectattr('value') | map(attribute='key')) | map('join') | list) }}
 __prometheus_dashboard_files: >-
   {{ dict(__prometheus_dashboards | map('regex_replace', '^(.+)$', __prometheus_reports[1:] ~ '/dashboards/\1.json')

@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Install HAProxy
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: [haproxy]
   register: __prometheus_portal_installed
   when: "'haproxy' not in __prometheus_local.packages | default([])"

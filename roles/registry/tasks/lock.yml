@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Write the lock file
-  novacorrente.platform.image_lock:
+  novacorrente.platform._image_lock:
     inventory: "{{ inventory_dir }}"
     sources: "{{ registry_sources }}"
     registry: "{{ platform_registry if groups['registry'] | default([]) else '' }}"

@@ -5,7 +5,7 @@
   when: __registry_required_facts | difference(ansible_facts.keys() | list) | length > 0
 
 - name: Install the registry
-  novacorrente.platform.packages:
+  novacorrente.platform._packages:
     names: [docker-registry]
   register: __registry_installed
   when: "'docker-registry' not in __registry_local.packages | default([])"

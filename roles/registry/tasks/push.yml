@@ -3,7 +3,7 @@
 - name: Push the images that the registry lacks
   # Arguments hold a secret, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
-  novacorrente.platform.registry_images:
+  novacorrente.platform._registry_images:
     registry: "{{ platform_registry }}"
     username: "{{ platform_registry_username }}"
     password: "{{ platform_registry_password }}"

@@ -2,7 +2,7 @@
 # Each variable is documented in meta/argument_specs.yml.
 rollout_policy: strict
 rollout_accept_outages: >-
-  {{ lookup('novacorrente.platform.hosts', 'single tiers')
+  {{ lookup('novacorrente.platform._hosts', 'single tiers')
      if platform_derive_settings | default(false) | bool else [] }}
 rollout_forced_because: ""
 rollout_gate_interval: 2.0

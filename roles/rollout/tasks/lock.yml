@@ -1,5 +1,5 @@
 ---
 # For playbooks that work outside of turns.
 - name: Renew the platform's lock
-  novacorrente.platform.rollout_step: {do: renew}
+  novacorrente.platform._rollout_step: {do: renew}
   delegate_to: "{{ rollout.keeper }}"

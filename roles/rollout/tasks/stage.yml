@@ -11,7 +11,7 @@
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", rolespec_validate: false}
   rescue:
     - name: Record that the member is not staged
-      novacorrente.platform.rollout_run: {do: rescue, what: "{{ rollout_do.tier }} on {{ inventory_hostname }}"}
+      novacorrente.platform._rollout_run: {do: rescue, what: "{{ rollout_do.tier }} on {{ inventory_hostname }}"}
 
     - name: Record that the host has answered
       ansible.builtin.set_fact: {__rollout_failed: true}

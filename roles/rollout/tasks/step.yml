@@ -2,5 +2,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # The begin of a turn, or its switch. Hooks can read the result.
 - name: "{{ rollout_do.title }}"
-  novacorrente.platform.rollout_step: {do: call}
+  novacorrente.platform._rollout_step: {do: call}
   register: rollout_switched

@@ -5,11 +5,11 @@
   block:
     - name: Run each step
       ansible.builtin.include_tasks: "{{ rollout_do.file }}"
-      loop: "{{ lookup('novacorrente.platform.rollout', 'steps', resumes=rollout_resumes is defined) }}"
+      loop: "{{ lookup('novacorrente.platform._rollout', 'steps', resumes=rollout_resumes is defined) }}"
       loop_control: {loop_var: rollout_do, label: "{{ rollout_do.title }}"}
   rescue:
     - name: Report the failure to the engine
-      novacorrente.platform.rollout_step: {do: failed}
+      novacorrente.platform._rollout_step: {do: failed}
 
     - name: Run the steps that follow from it
       ansible.builtin.include_tasks: steps.yml

@@ -3,4 +3,4 @@
   ansible.builtin.include_role: {name: novacorrente.platform.host, tasks_from: maintain.yml}
 
 - name: Report the result to the engine
-  novacorrente.platform.rollout_step: {do: finish}
+  novacorrente.platform._rollout_step: {do: finish}

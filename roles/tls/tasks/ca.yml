@@ -37,7 +37,7 @@
   when: ansible_check_mode
 
 - name: Make the CA on the controller
-  novacorrente.platform.private_ca:
+  novacorrente.platform._private_ca:
     ca_certificate: "{{ __tls_ca_certificate_file }}"
     ca_key: "{{ __tls_ca_key_file }}"
     passphrase: "{{ platform_ca_passphrase }}"

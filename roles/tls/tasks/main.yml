@@ -19,7 +19,7 @@
 - name: Issue the certificates that are due
   # Arguments hold a secret, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
-  novacorrente.platform.leaf_certificates:
+  novacorrente.platform._leaf_certificates:
     certificates: "{{ __tls_certificates }}"
     ca_certificate: "{{ __tls_ca_certificate_file }}"
     ca_key: "{{ __tls_ca_key_file }}"

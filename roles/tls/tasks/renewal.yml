@@ -3,7 +3,7 @@
 - name: Store the successors of the certificates on the host
   # Arguments hold a secret, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
-  novacorrente.platform.certificate_renewal:
+  novacorrente.platform._certificate_renewal:
     root: "{{ platform_root }}"
     certificates: "{{ __tls_certificates }}"
     ca:

@@ -1,7 +1,7 @@
 ---
 # Takes the replacement of the private CA a phase on where it is in phase `tls_completed_phase`. Called by playbooks/internal/ca_phase.yml.
 - name: Check that no server uses a certificate of the old CA
-  novacorrente.platform.tls_issuer:
+  novacorrente.platform._tls_issuer:
     address: "{{ __platform_ip }}"
     ports: "{{ __tls_ports }}"
     ca_certificate: "{{ __tls_other_ca }}"
@@ -10,7 +10,7 @@
 - name: Take the rotation of the CA a phase on
   # Arguments hold a secret, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
-  novacorrente.platform.ca_rotation:
+  novacorrente.platform._ca_rotation:
     completed: "{{ tls_completed_phase }}"
     ca_certificate: "{{ __tls_ca_certificate_file }}"
     ca_key: "{{ __tls_ca_key_file }}"

@@ -4,7 +4,7 @@ __tls_ca_key_file: "{{ platform_pki_dir }}/ca.key"
 __tls_acme_dir: "{{ platform_pki_dir }}/acme"
 
 __tls_described: >-
-  {{ __platform_catalog | novacorrente.platform.tier_certificates(domain=platform_domain, vip=platform_vip | default(''),
+  {{ __platform_catalog | novacorrente.platform._tier_certificates(domain=platform_domain, vip=platform_vip | default(''),
      variables=__platform_port_variables, internal=platform_s3_address) }}
 # A standby registry also answers at the first one's address.
 __tls_standby: "{{ {'registry': {'addresses': __platform_registries[:1]}} if __platform_registries else {} }}"
@@ -13,7 +13,7 @@ __tls_table: >-
      | combine(__tls_standby, recursive=true, list_merge='append') }}
 # Leaf certificates of this host: what each must state, and the file that holds it with its encrypted key.
 __tls_host: >-
-  {{ __platform_catalog | novacorrente.platform.host_certificates(table=__tls_table, groups=groups,
+  {{ __platform_catalog | novacorrente.platform._host_certificates(table=__tls_table, groups=groups,
      host=inventory_hostname, address=__platform_ip, domain=platform_domain, directory=platform_pki_dir ~ '/hosts/' ~ inventory_hostname) }}
 __tls_certificates: "{{ __tls_host.certificates }}"
 

@@ -9,7 +9,7 @@
       ansible.builtin.file: {path: /usr/share/man/man1, state: directory, mode: "0755"}
 
     - name: Install Java
-      novacorrente.platform.packages:
+      novacorrente.platform._packages:
         names: [default-jre-headless]
 
 - name: Make the user of the receiver

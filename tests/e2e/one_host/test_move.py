@@ -73,7 +73,7 @@ def kill_when(notes, what, has_come, *words):
 def test_the_container_of_the_preflight_finds_a_closed_port(notes):
     rule = {"name": "echo_1", "containers": True, "protocol": "tcp", "to": "", "ports": [7]}
     given = {"address": notes.site.address, "rules": [rule], "tiers": ["echo"]}
-    words = ["ansible", "all", "-i", "inventories/prod", "-m", "novacorrente.platform.container_test"]
+    words = ["ansible", "all", "-i", "inventories/prod", "-m", "novacorrente.platform._container_test"]
     collections = str(support.REPO / ".ansible/collections")
     _code, shown = notes.machine.run(*words, "-a", json.dumps(given), ANSIBLE_COLLECTIONS_PATH=collections)
     assert "CONTAINER_CANNOT_REACH_HOST" in shown and "CONTAINER_SIGNAL_DENIED" not in shown, shown

@@ -78,7 +78,7 @@ def test_a_plan_reports_a_wrong_entry_as_validation_does(machine):
 
 def test_a_command_that_validates_twice_warns_once(machine):
     """A recovery runs site.yml twice."""
-    task = {"novacorrente.platform.validate": {"checked": "{{ checked }}", "preflight": {}}}
+    task = {"novacorrente.platform._validate": {"checked": "{{ checked }}", "preflight": {}}}
     plays = []
     for codes in (["BACKUP_NO_ESCROW"], ["BACKUP_NO_ESCROW", "ALERTS_NO_CHANNEL"]):
         checked = {"findings": [{"code": code, "level": "warning", "message": "Look."} for code in codes], "hosts": {}}

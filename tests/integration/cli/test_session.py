@@ -39,16 +39,16 @@ def test_one_login_serves_calls_at_the_same_time(opened, tmp_path):
 def test_each_module_has_a_process_of_its_own(opened, tmp_path):
     for number in range(2):
         Journal(str(tmp_path)).begin(f"left{number}", "unknown", "a test")
-    dry = opened.module("journal", {"state": "repaired", "root": str(tmp_path)}, dry=True)
+    dry = opened.module("_journal", {"state": "repaired", "root": str(tmp_path)}, dry=True)
     assert [each["name"] for each in dry["repaired"]] == ["left0", "left1"]
     # The second one would wait for ever if the first one kept its claim.
     for _time in range(2):
-        assert "cannot undo" in opened.module("journal", {"state": "repaired", "root": str(tmp_path)})["msg"]
-    assert "Unsupported parameters" in opened.module("journal", {"other": 1})["msg"]
+        assert "cannot undo" in opened.module("_journal", {"state": "repaired", "root": str(tmp_path)})["msg"]
+    assert "Unsupported parameters" in opened.module("_journal", {"other": 1})["msg"]
 
 
 def test_an_answer_has_no_secret_of_its_call(opened):
-    answer = opened.module("app_copy", {"do": "hunter2-secret", "request": "hunter2-secret", "hunter2-secret": 1})
+    answer = opened.module("_app_copy", {"do": "hunter2-secret", "request": "hunter2-secret", "hunter2-secret": 1})
     assert "Unsupported parameters" in answer["msg"] and "hunter2" not in str(answer), answer
 
 

@@ -10,7 +10,7 @@ def test_hosts_keep_their_own_facts_after_a_task_that_runs_once(tmp_path):
         {"set_fact": {"own": "{{ inventory_hostname }}", "cacheable": True}},
         {"assert": {"that": ["own == inventory_hostname", "ansible_facts.own == inventory_hostname"]}},
     ]
-    play = {"hosts": "{{ lookup('novacorrente.platform.hosts', 'all') }}", "gather_facts": False, "tasks": tasks}
+    play = {"hosts": "{{ lookup('novacorrente.platform._hosts', 'all') }}", "gather_facts": False, "tasks": tasks}
     write_files(tmp_path, {"hosts.json": {"all": {"hosts": {"a": HERE, "b": HERE}}}, "play.yml": [play]})
     process = start_playbook(tmp_path, tmp_path / "play.yml")
     shown = process.communicate(timeout=120)[0]

@@ -140,7 +140,7 @@ def test_the_first_run_goes_on_with_the_secrets_and_images_that_it_has_made(firs
     before, found, after = shown.partition("Building api")
     assert found and VALID in before and VALID in after, shown
     assert {"api", "pipeline", "frontend", "redis", "minio"} <= owner.images().keys()
-    assert [sorted(owner.secrets())] == variables(owner, "query('novacorrente.platform.secret_names')")
+    assert [sorted(owner.secrets())] == variables(owner, "query('novacorrente.platform._secret_names')")
     assert (owner.project / VAULT).stat().st_mode & 0o777 == 0o600
     everything = shown + (owner.home / "ssh.log").read_text() + (owner.home / "docker.log").read_text()
     assert not [name for name, value in owner.secrets().items() if value in everything]
@@ -155,7 +155,7 @@ def test_only_the_image_whose_files_have_changed_is_built_again(later: Owner) ->
     tasks = [{"debug": {"msg": "Now {{ platform_images.pipeline }}"}}]
     plays = [
         {"import_playbook": str(REPOSITORY / "playbooks/internal/make_missing.yml")},
-        {"hosts": "{{ lookup('novacorrente.platform.hosts', 'managed') }}", "gather_facts": False, "tasks": tasks},
+        {"hosts": "{{ lookup('novacorrente.platform._hosts', 'managed') }}", "gather_facts": False, "tasks": tasks},
     ]
     write_files(later.home, {"own.yml": plays})
     code, shown = later.play(playbook=f"{later.home}/own.yml")

@@ -14,7 +14,7 @@ from authority import Authority
 from edge_servers import wait_for
 from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.filter.htpasswd_entry import htpasswd_entry
+from ansible_collections.novacorrente.platform.plugins.filter._htpasswd_entry import htpasswd_entry
 from ansible_collections.novacorrente.platform.plugins.module_utils._images import client, layouts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import image
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch

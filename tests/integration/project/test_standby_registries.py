@@ -19,7 +19,7 @@ from authority import Authority
 from edge_servers import wait_for
 from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.filter.htpasswd_entry import htpasswd_entry
+from ansible_collections.novacorrente.platform.plugins.filter._htpasswd_entry import htpasswd_entry
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.registry import RegistryImages
 from ansible_collections.novacorrente.platform.plugins.module_utils._images import layouts, standby

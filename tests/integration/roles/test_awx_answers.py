@@ -54,8 +54,8 @@ platform_apps:
 def test_a_job_reads_the_inventory_as_the_shell_does(tmp_path):
     machine, source = Machine(tmp_path), "inventories/prod/hosts.yml"
     seen = "{{ [platform_apps.web.env | list, platform_apps.web.env.ZONE, settings | list] | flatten | join(' ') }}"
-    seen += " {{ lookup('novacorrente.platform.app', 'web').command | last }}"
-    play = {"hosts": "{{ lookup('novacorrente.platform.hosts', 'managed') }}", "gather_facts": False}
+    seen += " {{ lookup('novacorrente.platform._app', 'web').command | last }}"
+    play = {"hosts": "{{ lookup('novacorrente.platform._hosts', 'managed') }}", "gather_facts": False}
     files = {
         source: {"all": {"vars": HERE, "children": {"app": {"hosts": {"node1": {"settings": {"z": 1, "a": 2}}}}}}},
         "inventories/prod/group_vars/all/apps.yml": APPS,
@@ -73,9 +73,9 @@ def test_a_job_has_the_order_of_the_project_s_hosts_and_its_tunnel_has_the_job_s
     hosts = {name: {"ansible_host": f"127.0.0.{number}"} for number, name in enumerate("bca", 1)}
     groups = {"web": {"hosts": dict.fromkeys("cab")}, "data": {"hosts": dict.fromkeys("ac")}}
     inventory = {"all": {"hosts": hosts, "children": {**groups, "both": {"children": dict.fromkeys(groups)}}}}
-    tunnel = "{{ (lookup('file', lookup('novacorrente.platform.hosts', 'tunnel')) | from_json).hosts[0].ssh }}"
+    tunnel = "{{ (lookup('file', lookup('novacorrente.platform._hosts', 'tunnel')) | from_json).hosts[0].ssh }}"
     seen = {"copy": {"content": {"groups": "{{ groups | dict2items }}", "ssh": tunnel}, "dest": "{{ output }}"}}
-    play = {"hosts": "{{ lookup('novacorrente.platform.hosts', 'managed') }}", "gather_facts": False}
+    play = {"hosts": "{{ lookup('novacorrente.platform._hosts', 'managed') }}", "gather_facts": False}
     play["tasks"] = [{**seen, "delegate_to": "localhost", "run_once": True}]
     files = {source: json.dumps(inventory), "inventories/prod/.known_hosts": ""}
     write_files(machine.project, {**files, "play.yml": [{"import_playbook": f"{PLAYBOOKS}/internal/begin.yml"}, play]})

@@ -46,14 +46,14 @@ def result_of(folder, task, *options, second=EMPTY, before=()):
     ids=["empty hosts", "a database runs", "an application runs", "only the empty host"],
 )
 def test_a_run_is_the_first_if_no_host_has_a_member(tmp_path, second, options, is_first):
-    task = {"ansible.builtin.debug": {"msg": "{{ lookup('novacorrente.platform.rollout', 'is_first') }}"}}
+    task = {"ansible.builtin.debug": {"msg": "{{ lookup('novacorrente.platform._rollout', 'is_first') }}"}}
     assert result_of(tmp_path, task, *options, second=second)[0]["msg"] is is_first
 
 
 def test_a_host_that_has_failed_is_not_staged_and_the_plan_refuses(tmp_path):
     fails = {"ansible.builtin.fail": {"msg": "The set-up has failed."}, "when": "inventory_hostname == 'b'"}
     write_files(tmp_path, own_sequence("[engine.stage, engine.decide]", STAGING))
-    task = {"novacorrente.platform.rollout_run": {"do": "advance", "sequence": "own", "invocation": {}}}
+    task = {"novacorrente.platform._rollout_run": {"do": "advance", "sequence": "own", "invocation": {}}}
     answer, shown = result_of(tmp_path, task, "-e", "rollout_only=web rollout_probe=false", before=[fails])
     assert [path.name for path in tmp_path.glob("staged on *")] == ["staged on a"]
     assert any(cause.startswith("web b ") for cause in answer["plan"]["refused"]), shown
@@ -61,8 +61,8 @@ def test_a_host_that_has_failed_is_not_staged_and_the_plan_refuses(tmp_path):
 
 @pytest.mark.parametrize(("held", "is_live"), [([], True), (["web"], False)])
 def test_a_recovery_does_not_say_that_the_empty_site_is_live(tmp_path, held, is_live):
-    task = {"novacorrente.platform.rollout_run": {"do": "live"}}
+    task = {"novacorrente.platform._rollout_run": {"do": "live"}}
     # A run in which no member has had a turn says nothing.
-    turn = {"novacorrente.platform.rollout_run": {"do": "record", "problem": "", "stops": "edge"}}
+    turn = {"novacorrente.platform._rollout_run": {"do": "record", "problem": "", "stops": "edge"}}
     _answer, shown = result_of(tmp_path, task, second={**EMPTY, "held": held}, before=[turn])
     assert ("example.org is live" in shown) == is_live

@@ -20,7 +20,7 @@ from edge_servers import wait_for
 from people import started
 from plays import HERE, own_sequence, run_playbook, sequence, write_files
 
-from ansible_collections.novacorrente.platform.plugins.filter.htpasswd_entry import htpasswd_entry
+from ansible_collections.novacorrente.platform.plugins.filter._htpasswd_entry import htpasswd_entry
 
 PROGRAMS = ("skopeo", "syft", "osv-scanner", "cosign", "docker-registry", "prometheus-alertmanager")
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not all(map(shutil.which, PROGRAMS)), reason=f"needs {', '.join(PROGRAMS)}")]

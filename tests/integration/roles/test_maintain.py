@@ -42,12 +42,12 @@ def test_a_reboot_that_does_not_help_is_told_and_not_repeated(tmp_path: pathlib.
 
 
 def test_where_a_host_cannot_tell_what_it_waits_for_nothing_is_begun_and_the_run_comes_to_its_end(tmp_path: pathlib.Path) -> None:
-    text = (REPOSITORY / "playbooks/maintenance.yml").read_text(encoding="utf-8").replace("novacorrente.platform.host_work", "called")
+    text = (REPOSITORY / "playbooks/maintenance.yml").read_text(encoding="utf-8").replace("novacorrente.platform._host_work", "called")
     plays = {play["name"]: play for play in yaml.safe_load(text) if "hosts" in play}
     see, put = (plays[name] for name in ("See what the hosts wait for", "Put the hosts in order"))
     plan = {"refused": [], "left": [], "tiers": {}}
     advance = {"do": "advance", "sequence": "maintenance", "invocation": {}}
-    conduct = {"novacorrente.platform.rollout_run": advance, "run_once": True}
+    conduct = {"novacorrente.platform._rollout_run": advance, "run_once": True}
     maintain = {"hosts": "all", "gather_facts": False, "vars": see["vars"], "tasks": [conduct]}
     told = {"msg": "<{{ lookup(asked, 'problems') | sort }}> {{ lookup(asked, 'handed') | length }} turns"}
     end = {"hosts": "all", "gather_facts": False, "vars": {"asked": "novacorrente.platform.rollout"}, "tasks": [{"ansible.builtin.debug": told}]}

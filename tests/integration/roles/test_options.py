@@ -79,7 +79,7 @@ def test_seconds_that_were_left_blank_are_the_default(file: str, name: str, opti
 
 
 def test_a_restore_of_all_collections_has_the_graph_built_anew() -> None:
-    text = "{{ lookup('novacorrente.platform.backups', 'restore', tiers=restore_tiers, only=restore_only) }}"
+    text = "{{ lookup('novacorrente.platform._backups', 'restore', tiers=restore_tiers, only=restore_only) }}"
     given = {"": True, "platform.insights,platform.outbox": True, "platform.users": False}
     assert {only: "neo4j" in evaluate("host", text, restore_tiers=["mongodb"], restore_only=only)["after"] for only in given} == given
 

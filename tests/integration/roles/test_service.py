@@ -20,7 +20,7 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
         groups["prometheus"] = groups["ops"]
     told = {"ansible.builtin.copy": {"content": "", "dest": f"{tmp_path}/{{{{ tier }}}} on {{{{ inventory_hostname }}}}"}}
     refused = {"ansible.builtin.fail": {"msg": "no package"}, "when": "inventory_hostname == 'app2'"}
-    recorded = "{{ lookup('novacorrente.platform.rollout', 'problems') | to_json }}"
+    recorded = "{{ lookup('novacorrente.platform._rollout', 'problems') | to_json }}"
     problems = {
         "ansible.builtin.copy": {
             "content": recorded,

@@ -51,12 +51,12 @@ def collection_with_stand_ins(folder):
     copy = folder / "ansible_collections/novacorrente/platform"
     for name in ("meta", "playbooks", "plugins", "programs", "roles"):
         shutil.copytree(REPOSITORY / name, copy / name)
-    for name in ("release", "rollout_lock"):
+    for name in ("release", "_rollout_lock"):
         write_files(copy, {f"plugins/modules/{name}.py": MODULE, f"plugins/action/{name}.py": PLAIN_ACTION})
-    diagnostics = MODULE.replace("given.setdefault(", 'given["hook"] = "diagnose"\ngiven.setdefault(')
+    diagnostics = MODULE.replace("given.setdefault(", 'given = {**json.loads(given["arguments"]), "hook": "diagnose"}\ngiven.setdefault(')
     hook = copy / "roles/rollout/tasks/hook.yml"
     hook.write_text(hook.read_text().replace("group/novacorrente.platform.gates", "gate"))
-    write_files(copy, {"plugins/modules/diagnostics.py": diagnostics, "roles/host/tasks/maintain.yml": MAINTAIN})
+    write_files(copy, {"plugins/modules/_engine.py": diagnostics, "roles/host/tasks/maintain.yml": MAINTAIN})
     return folder
 
 

@@ -7,7 +7,7 @@ import jinja2
 import pytest
 from plays import REPOSITORY, write_files
 
-from ansible_collections.novacorrente.platform.plugins.filter.status_report import status_report
+from ansible_collections.novacorrente.platform.plugins.filter._status_report import status_report
 from ansible_collections.novacorrente.platform.plugins.module_utils._host import access
 from corrente import health
 from corrente.layout import Layout

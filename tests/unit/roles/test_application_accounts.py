@@ -32,7 +32,7 @@ def variables(uses, running=None, former=None, **more):
 def record(monkeypatch):
     def of(uses):
         monkeypatch.setattr(Applications, "image_of", lambda *_: ImageConfig("shop:1", ["serve"]))
-        return evaluate("redis", "{{ lookup('novacorrente.platform.app', 'web', part='record') }}", **variables(uses))
+        return evaluate("redis", "{{ lookup('novacorrente.platform._app', 'web', part='record') }}", **variables(uses))
 
     return of
 

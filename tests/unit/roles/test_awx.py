@@ -37,7 +37,7 @@ VALIDATES = "rollout_sequence: (validation|deployment|rolling update|recovery|re
 # Variables that a role or a plugin reads: the file that does, and the pattern by which a playbook gets there.
 READ_ELSEWHERE = {
     "db_import_from": ("plugins/plugin_utils/_driver/sequences.py", "rollout_sequence: import"),
-    **dict.fromkeys([*SURVEYS["test_release"], *SURVEYS["preview"]], ("plugins/action/app_copy.py", "app_copy:")),
+    **dict.fromkeys([*SURVEYS["test_release"], *SURVEYS["preview"]], ("plugins/action/_app_copy.py", "_app_copy:")),
     "platform_restart": ("roles/rollout/tasks/stage.yml", "rollout_sequence: (rolling update|one tier|deployment)"),
     "rollout_policy": ("plugins/plugin_utils/_rollout/steps/calls.py", ROLLS),
     "rollout_forced_because": ("plugins/plugin_utils/_rollout/steps/calls.py", ROLLS),

@@ -87,4 +87,4 @@ def test_every_playbook_begins_by_normalizing_all_its_options():
         first = path
         while "import_playbook" in (play := read_yaml(str(first))[0]):
             first = first.parent / play["import_playbook"]
-        assert play["hosts"].startswith("{{ lookup('novacorrente.platform.hosts'"), path
+        assert play["hosts"].startswith("{{ lookup('novacorrente.platform._hosts'"), path

@@ -94,7 +94,7 @@ def test_roles_plays_and_plugins_get_the_same(project, hosts, settings, expected
         value("platform_state_hosts", []),
         value("platform_light_idle", False),
     ] == expected
-    in_a_play = trust_as_template("{{ lookup('novacorrente.platform.hosts', 'state hosts') }}")
+    in_a_play = trust_as_template("{{ lookup('novacorrente.platform._hosts', 'state hosts') }}")
     assert templar.template(in_a_play) == expected[1]
 
 

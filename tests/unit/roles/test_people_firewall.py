@@ -7,7 +7,7 @@ import pytest
 from staff import PEOPLE
 from templates import render, thirteen_hosts
 
-from ansible_collections.novacorrente.platform.plugins.modules.host_people import uids_of
+from ansible_collections.novacorrente.platform.plugins.modules._host_people import uids_of
 
 UIDS = {"ana": ["40000"], "bruno": ["40001"], "carla-s": ["40002", "100000-165535"], "former": ["40003"]}
 

@@ -12,10 +12,16 @@ import typing as t
 
 import pytest
 import yaml
-from templates import REPOSITORY, argument, evaluate, inventory, render, thirteen_hosts
+from templates import LOADER, REPOSITORY, argument, evaluate, inventory, render, thirteen_hosts
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.changes import describe
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.model import only_renewed
+
+
+def host_task(name):
+    files = [str(REPOSITORY / f"roles/host/tasks/{file}.yml") for file in ("sources", "main")]
+    tasks = [task for file in files for task in LOADER.load_from_file(file, trusted_as_template=True)]
+    return next(dict(task) for task in tasks if task["name"] == name)
 
 
 def test_what_tells_why_a_member_failed_lies_with_the_reports_of_the_probe() -> None:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Defines each kind of call, with its arguments and the type of its answer. The modules document the arguments."""
+"""Defines each kind of call, with its arguments and the type of its answer."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class AdmitCheckout(TypedCall, module="checkout"):
     deployed: Json
 
 
-class Probe(TypedCall, module="probe_program"):
+class Probe(TypedCall, module="_probe_program"):
     answer = answers.ProbeAnswer
     do: t.Literal["start", "baseline", "stop"]
     hosts_change: bool = False
@@ -93,7 +93,7 @@ class Silence(TypedCall, module="alert_silence"):
     created_by: str | None = None
 
 
-class TakeLock(TypedCall, module="rollout_lock", state="taken"):
+class TakeLock(TypedCall, module="_rollout_lock", state="taken"):
     answer = answers.LockAnswer
     lock_hosts: t.Mapping[str, str]
 
@@ -105,7 +105,7 @@ class LockNotes(t.TypedDict, total=False):
     summary: Json
 
 
-class UpdateLock(TypedCall, module="rollout_lock"):
+class UpdateLock(TypedCall, module="_rollout_lock"):
     """Renews or releases the lock, and stores the notes in ``options`` on the lock hosts."""
 
     answer = answers.LockAnswer
@@ -157,7 +157,7 @@ class RecordAsGood(MemberCall, module="release", state="proven", keep_releases=0
     set: str
 
 
-class ClusterRelease(TypedCall, module="kubernetes_release"):
+class ClusterRelease(TypedCall, module="_kubernetes_release"):
     answer = answers.ReleaseAnswer
     state: t.Literal["reported", "proven", "stopped"]
     tier: str
@@ -218,14 +218,14 @@ class PagesArguments(t.TypedDict, total=False):
     since: float
 
 
-class Pages(TypedCall, module="_app_pages"):
+class Pages(TypedCall, module="app_pages"):
     state: str
     root: str
     details: PagesArguments
 
 
-class Diagnose(MemberCall, module="diagnostics", fetch=True):
-    told_json: str
+class Diagnose(MemberCall, module="diagnostics"):
+    told: Json
 
 
 # For a host
@@ -245,7 +245,7 @@ class Undrain(TypedCall, module="haproxy_server", state="ready"):
     wait_up: bool = True
 
 
-class Repair(TypedCall, module="journal", state="repaired"):
+class Repair(TypedCall, module="_journal", state="repaired"):
     root: str
     names: t.Sequence[str] | None = None
 
@@ -268,7 +268,7 @@ class ExchangeState(TypedCall, module="desired_state"):
         vars(self)["arguments"]["host"] = self.host
 
 
-class RecallTest(TypedCall, module="app_copy", do="recall"):
+class RecallTest(TypedCall, module="_app_copy", do="recall"):
     answer = answers.CopyAnswer
     request: str
 

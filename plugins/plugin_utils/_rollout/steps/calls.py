@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import dataclasses
-import json
 import shlex
 import typing as t
 
@@ -358,9 +357,9 @@ def backups(step: steps.Backups, context: Context) -> list[Call]:
 
 def diagnose(at: HostStep, root: str) -> Call:
     cause = at.earlier.get(outcome.CAUSE, {})
-    told = json.dumps(picked(cause, "msg", "reasons", "observed", "history"))
+    told = picked(cause, "msg", "reasons", "observed", "history")
     warning = f"There are no diagnostics of {at.step.tier} on {at.host}."
-    return kinds.Diagnose(tier=at.step.tier, root=root, told_json=told, optional=True, warning=warning)
+    return kinds.Diagnose(tier=at.step.tier, root=root, told=told, optional=True, warning=warning)
 
 
 def picked(result: Json, *names: str) -> Json:

@@ -30,7 +30,7 @@ HOLD = """
         path: "{{ platform_root }}/go"
       run_once: true
     - name: Renew
-      novacorrente.platform.rollout_lock:
+      novacorrente.platform._rollout_lock:
         state: renewed
         run: "{{ rollout.run }}"
         root: "{{ platform_root }}"
@@ -121,7 +121,7 @@ def test_another_controller_respects_a_rollout_that_waits_and_takes_over_from_on
 @pytest.mark.parametrize("by_itself", [True, False])
 def test_a_playbook_goes_on_without_its_lock_only_if_it_has_released_it(home: pathlib.Path, by_itself: bool):
     release = {"state": "released", "run": "{{ rollout.run }}", "root": str(home)}
-    tasks = [{"novacorrente.platform.rollout_lock": release}, {"command": "sleep 2"}]
+    tasks = [{"novacorrente.platform._rollout_lock": release}, {"command": "sleep 2"}]
     write_files(home, {"on.yml": [{"hosts": "one", "gather_facts": False, "tasks": tasks if by_itself else [{"command": "sleep 20"}]}]})
     first = start_playbook(home, "playbooks/internal/open.yml", home / "on.yml", "-e", "lock_heartbeat=0.1")
     try:

@@ -146,7 +146,7 @@ def test_a_list_of_keys_is_a_secret_like_any_other(mistaken: str) -> None:
 def test_the_example_names_the_secrets_that_the_roles_require() -> None:
     from ansible.plugins.loader import lookup_loader
 
-    names = lookup_loader.get("novacorrente.platform.secret_names").run([], {})
+    names = lookup_loader.get("novacorrente.platform._secret_names").run([], {})
     example = yaml.safe_load((REPOSITORY / "inventories/prod/group_vars/all/vault.yml.example").read_text(encoding="utf-8"))
     assert sorted(example) == names
 

@@ -79,7 +79,7 @@ def test_a_healthy_host_passes_after_a_killed_run_and_keeps_nothing(engine, run_
     engine.objects = {"image", "network", "container"}
     with socket.create_server(("127.0.0.1", 0)) as service:
         port = free_port()
-        answer = run_module("container_test", **arguments(port, service.getsockname()[1]))
+        answer = run_module("_container_test", **arguments(port, service.getsockname()[1]))
     assert (answer["rc"], answer["changed"], answer["findings"], answer["not_tried"]) == (0, False, [], "")
     assert engine.tried == [str(port)] and not engine.objects
 
@@ -91,15 +91,15 @@ def test_a_healthy_host_passes_after_a_killed_run_and_keeps_nothing(engine, run_
 )
 def test_a_failure_stops_the_run_unless_it_is_accepted(engine, run_module, fault, code, said):
     engine.fault, asked = fault, arguments(free_port())
-    answer = run_module("container_test", **asked)
+    answer = run_module("_container_test", **asked)
     assert answer["failed"] and answer["msg"].startswith(code) and said in answer["msg"] and not engine.objects
-    assert CODES[code].acceptable and run_module("container_test", accepted=[code], **asked)["rc"] == 0
+    assert CODES[code].acceptable and run_module("_container_test", accepted=[code], **asked)["rc"] == 0
 
 
 @pytest.mark.parametrize("broken", ["import", "network", "run"])
 def test_a_test_that_cannot_run_stops_nothing(engine, run_module, broken):
     engine.broken = broken
-    answer = run_module("container_test", **arguments(free_port()))
+    answer = run_module("_container_test", **arguments(free_port()))
     assert answer["rc"] == 0 and "no such thing" in answer["not_tried"] and not engine.objects
 
 
@@ -136,7 +136,7 @@ def test_the_role_names_the_ports_of_data_services_and_not_those_of_applications
     monkeypatch.chdir(tmp_path)
     inventory = new_project(tmp_path, services="postgresql")
     (task,) = yaml.safe_load((REPOSITORY / "roles/host/tasks/containers.yml").read_text())
-    write_files(inventory, {"group_vars/all/task.yml": {"given": task["novacorrente.platform.container_test"]}})
+    write_files(inventory, {"group_vars/all/task.yml": {"given": task["novacorrente.platform._container_test"]}})
     given = Inventory(Project(tmp_path, "prod")).value("given", role="host")
     assert container_findings.ports_for_containers(given["rules"], given["tiers"]) == [6432, 6433, 8009]
     assert (given["address"], given["accepted"]) == ("192.0.2.1", [])

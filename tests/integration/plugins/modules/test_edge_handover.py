@@ -169,8 +169,8 @@ def test_what_answers_stops_after_the_address_is_taken(docker: t.Callable[[], li
         assert docker() == []
         assert left(run_module, tmp_path, "127.0.0.1", port)["changed"]
     assert docker() == ["stop --time 5 edge-keepalived-1", "stop --time 10 edge-nginx-1", "stop --time 10 edge-haproxy-1"]
-    assert not run_module("journal", state="repaired", names=["another"], root=str(tmp_path))["changed"]
-    assert run_module("journal", state="repaired", names=["edge.handover"], root=str(tmp_path))["changed"]
+    assert not run_module("_journal", state="repaired", names=["another"], root=str(tmp_path))["changed"]
+    assert run_module("_journal", state="repaired", names=["edge.handover"], root=str(tmp_path))["changed"]
     assert docker()[-1] == "start 1a 2b"
 
 
@@ -203,7 +203,7 @@ def test_an_address_that_nobody_takes_comes_back(docker: t.Callable[[], list[str
         port = closed.getsockname()[1]
     assert "No other host took 127.0.0.1" in left(run_module, tmp_path, "127.0.0.1", port)["msg"]
     assert docker() == ["stop --time 5 edge-keepalived-1", "start 1a 2b"]
-    assert run_module("journal", root=str(tmp_path))["open"] == []
+    assert run_module("_journal", root=str(tmp_path))["open"] == []
 
 
 def test_who_does_not_hold_the_address_leaves_nothing(docker: t.Callable[[], list[str]], tmp_path: pathlib.Path, run_module: t.Any):

@@ -190,13 +190,13 @@ def test_a_dead_run_is_repaired_and_the_drain_of_a_person_is_kept(edge: Edge):
     Haproxy(str(edge.socket), Journal("/nowhere")).ask("set server api/b state drain")
     assert not edge.set("drained", "api/b")["changed"]
     edge.set("drained", "api/a")
-    told = edge.run_module("journal", root=str(edge.root))
+    told = edge.run_module("_journal", root=str(edge.root))
     assert [record["name"] for record in told["open"]] == ["haproxy.api.a"]
-    repaired = edge.run_module("journal", state="repaired", root=str(edge.root))
+    repaired = edge.run_module("_journal", state="repaired", root=str(edge.root))
     assert [record["name"] for record in repaired["repaired"]] == ["haproxy.api.a"]
     assert edge.who() == {"a"}
     assert not edge.set("ready", "api/b")["changed"]
-    assert not edge.run_module("journal", state="repaired", root=str(edge.root))["changed"]
+    assert not edge.run_module("_journal", state="repaired", root=str(edge.root))["changed"]
 
 
 def test_without_haproxy_there_is_nothing_to_drain(edge: Edge):

@@ -15,7 +15,7 @@ import time
 import pytest
 from ports import free_ports
 
-from ansible_collections.novacorrente.platform.plugins.filter.htpasswd_entry import htpasswd_entry
+from ansible_collections.novacorrente.platform.plugins.filter._htpasswd_entry import htpasswd_entry
 
 PROMETHEUS = shutil.which("prometheus")
 pytestmark = pytest.mark.skipif(PROMETHEUS is None, reason="needs a prometheus binary (Debian: prometheus)")

@@ -39,17 +39,17 @@ def free_port() -> int:
 def test_a_server_that_still_shows_a_certificate_of_the_ca_is_found(authority, stranger, run_module):
     old = authority.file.read_text()
     with serving(stranger.leaf("127.0.0.1").server_context()) as shows_new, serving(authority.leaf("127.0.0.1").server_context()) as shows_old:
-        good = run_module("tls_issuer", address="127.0.0.1", ports=[shows_new, free_port()], ca_certificate=old)
+        good = run_module("_tls_issuer", address="127.0.0.1", ports=[shows_new, free_port()], ca_certificate=old)
         assert (good["rc"], good["ports"]) == (0, [])
-        bad = run_module("tls_issuer", address="127.0.0.1", ports=[shows_new, shows_old], ca_certificate=old)
+        bad = run_module("_tls_issuer", address="127.0.0.1", ports=[shows_new, shows_old], ca_certificate=old)
     assert (bad["rc"], bad["ports"]) == (1, [shows_old])
 
 
 def test_a_server_that_cannot_be_judged_is_not_passed_over(authority, run_module):
     with serving(None) as port:
-        assert run_module("tls_issuer", address="127.0.0.1", ports=[port], ca_certificate=authority.file.read_text())["rc"] == 1
+        assert run_module("_tls_issuer", address="127.0.0.1", ports=[port], ca_certificate=authority.file.read_text())["rc"] == 1
 
 
 @pytest.mark.parametrize("text", ["", "no certificate"])
 def test_what_is_no_certificate_is_told(text: str, run_module):
-    assert "PEM" in run_module("tls_issuer", address="127.0.0.1", ports=[], ca_certificate=text)["msg"]
+    assert "PEM" in run_module("_tls_issuer", address="127.0.0.1", ports=[], ca_certificate=text)["msg"]

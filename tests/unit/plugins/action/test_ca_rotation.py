@@ -15,9 +15,9 @@ from ansible.errors import AnsibleActionFail
 from cryptography import x509
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ansible_collections.novacorrente.platform.plugins.action.ca_rotation import ActionModule
-from ansible_collections.novacorrente.platform.plugins.action.leaf_certificates import ActionModule as LeafModule
-from ansible_collections.novacorrente.platform.plugins.action.private_ca import ActionModule as PrivateCa
+from ansible_collections.novacorrente.platform.plugins.action._ca_rotation import ActionModule
+from ansible_collections.novacorrente.platform.plugins.action._leaf_certificates import ActionModule as LeafModule
+from ansible_collections.novacorrente.platform.plugins.action._private_ca import ActionModule as PrivateCa
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki import rotation as core
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import issued_by, load_first, private_keys
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.ca import check_ca

@@ -16,7 +16,7 @@ from ansible.errors import AnsibleActionFail
 from cryptography import x509
 from cryptography.hazmat.primitives import serialization
 
-from ansible_collections.novacorrente.platform.plugins.action.leaf_certificates import ActionModule
+from ansible_collections.novacorrente.platform.plugins.action._leaf_certificates import ActionModule
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[1] / "plugin_utils" / "_pki"))
 from test_certificates import CA, CA_KEY, PASSPHRASE, make_ca  # noqa: E402

@@ -10,7 +10,7 @@ import pytest
 from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.action.preflight import ActionModule
+from ansible_collections.novacorrente.platform.plugins.action._preflight import ActionModule
 
 
 class Task:

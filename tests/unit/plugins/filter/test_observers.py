@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.novacorrente.platform.plugins.filter.observers import observers
+from ansible_collections.novacorrente.platform.plugins.filter._observers import observers
 
 
 def test_clusters_are_spread_over_the_hosts_that_answered():

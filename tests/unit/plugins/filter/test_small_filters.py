@@ -12,9 +12,9 @@ from ansible.errors import AnsibleFilterError
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric import ec
 
-from ansible_collections.novacorrente.platform.plugins.filter.htpasswd_entry import _libcrypt, htpasswd_entry
-from ansible_collections.novacorrente.platform.plugins.filter.in_networks import in_networks
-from ansible_collections.novacorrente.platform.plugins.filter.pem_private_key import pem_private_key
+from ansible_collections.novacorrente.platform.plugins.filter._htpasswd_entry import _libcrypt, htpasswd_entry
+from ansible_collections.novacorrente.platform.plugins.filter._in_networks import in_networks
+from ansible_collections.novacorrente.platform.plugins.filter._pem_private_key import pem_private_key
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.novacorrente.platform.plugins.filter.status_report import status_report
+from ansible_collections.novacorrente.platform.plugins.filter._status_report import status_report
 
 SERVICE = {"service": "cache", "state": "running", "health": "healthy", "release": "r1", "version": "8.0", "image": "", "started": "", "restarts": 0}
 MEMBER = {"release": "r1", "previous": "", "faults": [], "certificate_days": 81, "services": [SERVICE]}

@@ -14,7 +14,7 @@ import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.redaction import values_of
-from ansible_collections.novacorrente.platform.plugins.modules.diagnostics import HEADERS, LARGEST, archive
+from ansible_collections.novacorrente.platform.plugins.module_utils._functions.diagnostics import HEADERS, LARGEST, archive
 
 # Planted where the platform keeps its secrets, by the file that holds them.
 PLANTED = {
@@ -84,7 +84,7 @@ def test_it_holds_what_helps_and_no_secret(root, run_module):
 
 
 def test_check_mode_writes_nothing(root, run_module):
-    assert run_module("diagnostics", tier="redis", root=str(root), _ansible_check_mode=True)["path"] == ""
+    assert run_module("diagnostics", tier="redis", root=str(root), told={}, _ansible_check_mode=True)["path"] == ""
     assert not list((root / "journal").glob("diagnostics*"))
 
 
@@ -93,7 +93,7 @@ def test_few_archives_are_kept(root, run_module):
         old = root / "journal" / f"diagnostics-api-{number}.tar.gz"
         old.touch()
         os.utime(old, (number, number))
-    kept = pathlib.Path(run_module("diagnostics", tier="redis", root=str(root))["path"])
+    kept = pathlib.Path(run_module("diagnostics", tier="redis", root=str(root), told={})["path"])
     names = sorted(path.name for path in (root / "journal").glob("diagnostics*"))
     assert names == [*(f"diagnostics-api-{number}.tar.gz" for number in range(3, 7)), kept.name]
 

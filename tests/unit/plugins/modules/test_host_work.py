@@ -85,17 +85,17 @@ def run_module(run_module, tmp_path):
 
 def test_a_host_that_waits_for_nothing_is_left_alone(machine: Machine, run_module):
     for state in ("compared", "done"):
-        answer = run_module("host_work", state=state, packages="all", root=str(machine.root))
+        answer = run_module("_host_work", state=state, packages="all", root=str(machine.root))
         assert (answer["changed"], answer["due"]) == (False, {"packages": [], "engine": [], "reboot": []})
     assert machine.ran == [] and os.listdir(machine.root / "journal") == ["claim"]
 
 
 def test_the_engine_is_upgraded_although_it_is_held(machine: Machine, run_module):
     machine.simulated = ENGINE_UPGRADE
-    due = run_module("host_work", packages="docker")["due"]
+    due = run_module("_host_work", packages="docker")["due"]
     assert due["packages"] == ["docker.io 26.1.5+dfsg1-9 -> 26.1.6+lab1"] and machine.ran == []
-    assert run_module("host_work", state="done", packages="docker", _ansible_check_mode=True, root=str(machine.root))["changed"] and machine.ran == []
-    done = run_module("host_work", state="done", packages="docker", root=str(machine.root))
+    assert run_module("_host_work", state="done", packages="docker", _ansible_check_mode=True, root=str(machine.root))["changed"] and machine.ran == []
+    done = run_module("_host_work", state="done", packages="docker", root=str(machine.root))
     assert done["changed"] and done["due"]["packages"] == []
     assert machine.ran == ["install --only-upgrade docker.io"]
     assert machine.seen_preferences == ["mine"], "what the operator holds stays held"
@@ -104,35 +104,35 @@ def test_the_engine_is_upgraded_although_it_is_held(machine: Machine, run_module
 
 def test_upgrades_are_downloaded_before_the_host_is_taken_out_of_service(machine, run_module):
     asked = {"packages": "docker", "download": True, "root": str(machine.root)}
-    run_module("host_work", **asked)
+    run_module("_host_work", **asked)
     machine.simulated = ENGINE_UPGRADE
-    run_module("host_work", **asked, _ansible_check_mode=True)
+    run_module("_host_work", **asked, _ansible_check_mode=True)
     assert machine.ran == []
-    assert run_module("host_work", **asked)["due"]["packages"]
+    assert run_module("_host_work", **asked)["due"]["packages"]
     assert machine.ran == ["--download-only install --only-upgrade docker.io"]
 
 
 def test_only_services_that_run_with_old_settings_or_programs_are_restarted(machine: Machine, run_module):
     machine.programs["containerd.service"] += " (deleted)"
-    assert run_module("host_work")["due"]["engine"] == ["containerd.service runs from a program that was replaced"]
-    run_module("host_work", state="done", root=str(machine.root))
+    assert run_module("_host_work")["due"]["engine"] == ["containerd.service runs from a program that was replaced"]
+    run_module("_host_work", state="done", root=str(machine.root))
     (machine.root / "docker-pending").touch()
-    assert run_module("host_work")["due"]["engine"] == ["docker.service has not taken all of its settings"]
-    run_module("host_work", state="done", root=str(machine.root))
+    assert run_module("_host_work")["due"]["engine"] == ["docker.service has not taken all of its settings"]
+    run_module("_host_work", state="done", root=str(machine.root))
     assert machine.ran == ["systemctl restart containerd.service", "systemctl restart docker.service"]
 
 
 def test_a_reboot_that_was_asked_for_is_due_until_it_has_come_about(machine: Machine, run_module):
-    assert run_module("host_work", reboot="true", _ansible_check_mode=True)["due"]["reboot"] == ["a reboot was asked for"]
-    assert run_module("host_work")["due"]["reboot"] == [], "check mode has written it down"
-    run_module("host_work", reboot="true")
-    assert run_module("host_work")["due"]["reboot"] == [], "a plan that may yet be refused has written it down"
+    assert run_module("_host_work", reboot="true", _ansible_check_mode=True)["due"]["reboot"] == ["a reboot was asked for"]
+    assert run_module("_host_work")["due"]["reboot"] == [], "check mode has written it down"
+    run_module("_host_work", reboot="true")
+    assert run_module("_host_work")["due"]["reboot"] == [], "a plan that may yet be refused has written it down"
     (machine.root / "reboot-pending").touch()  # as playbooks/maintenance.yml does
     for state in ("compared", "done"):
-        assert run_module("host_work", state=state, root=str(machine.root))["due"]["reboot"] == ["a reboot was asked for"]
-    assert run_module("host_work", reboot="false")["due"]["reboot"] == []
+        assert run_module("_host_work", state=state, root=str(machine.root))["due"]["reboot"] == ["a reboot was asked for"]
+    assert run_module("_host_work", reboot="false")["due"]["reboot"] == []
     (machine.root / "reboot-pending").unlink()  # as a boot does
-    assert run_module("host_work", state="done", reboot="true", root=str(machine.root))["due"]["reboot"] == []
+    assert run_module("_host_work", state="done", reboot="true", root=str(machine.root))["due"]["reboot"] == []
 
 
 def test_a_kernel_that_a_reboot_has_not_brought_is_passed_over(machine: Machine, run_module, monkeypatch: pytest.MonkeyPatch):
@@ -143,7 +143,7 @@ def test_a_kernel_that_a_reboot_has_not_brought_is_passed_over(machine: Machine,
     monkeypatch.setattr(AnsibleModule, "warn", lambda module, text: warned.append(text))
 
     def due(state: str = "compared", **options: t.Any) -> list[str]:
-        reasons = run_module("host_work", state=state, root=str(machine.root), **options)["due"]["reboot"]
+        reasons = run_module("_host_work", state=state, root=str(machine.root), **options)["due"]["reboot"]
         return [reason.partition(", ")[2] for reason in reasons if reason.startswith("kernel")]
 
     installed = "6.12.43"
@@ -161,7 +161,7 @@ def test_the_host_that_the_playbook_runs_on_is_not_rebooted(machine: Machine, ru
     (machine.root / "boot-id").write_text("1\n")
     monkeypatch.setattr(maintenance, "IDENTITY", (str(machine.root / "machine-id"), str(machine.root / "boot-id")))
     (machine.root / "reboot-required").touch()
-    answer = run_module("host_work", controller=controller)
+    answer = run_module("_host_work", controller=controller)
     assert answer["due"]["reboot"] == (["a package asks for it"] if reboots else [])
 
 
@@ -169,38 +169,38 @@ def test_packages_say_why_they_want_a_reboot(machine: Machine, run_module):
     (machine.root / "reboot-required").touch()
     (machine.root / "reboot-required.pkgs").write_text("libc6\nlibc6\ndbus\n")
     machine.simulated = ALL_UPGRADES
-    due = run_module("host_work", packages="all")["due"]
+    due = run_module("_host_work", packages="all")["due"]
     assert due["reboot"][0] == "dbus, libc6 asks for it"
     assert due["packages"][1:] == ["linux-image-6.12.99+deb13-amd64 none -> 6.12.99-1", "tzdata 2026f-0 is not configured"]
 
 
 def test_an_upgrade_that_was_killed_is_finished_first(machine: Machine, run_module):
     (machine.root / "updates").touch()
-    assert run_module("host_work", packages="docker")["due"]["packages"] == ["an upgrade was interrupted"]
-    run_module("host_work", state="done", packages="none", root=str(machine.root))
+    assert run_module("_host_work", packages="docker")["due"]["packages"] == ["an upgrade was interrupted"]
+    run_module("_host_work", state="done", packages="none", root=str(machine.root))
     finished = ["dpkg --force-confdef --force-confold --configure --pending", "install --fix-broken --no-remove"]
     assert machine.ran == finished
     # Outside of maintenance the engine stays as it is.
     (machine.root / "updates").touch()
     machine.programs["docker.service"] += " (deleted)"
-    answer = run_module("host_work", state="done", packages="unfinished", root=str(machine.root))
+    answer = run_module("_host_work", state="done", packages="unfinished", root=str(machine.root))
     assert answer["changed"] and machine.ran == finished * 2
-    assert not run_module("host_work", state="done", packages="unfinished", root=str(machine.root))["changed"]
+    assert not run_module("_host_work", state="done", packages="unfinished", root=str(machine.root))["changed"]
 
 
 def test_packages_that_were_unpacked_only_are_finished_too(machine: Machine, run_module):
     machine.simulated = "Conf tzdata (2026f-0 Debian:13 [all])\n"
     os.utime(machine.root / "lists", (0, 0))
-    run_module("host_work", state="done", packages="unfinished", root=str(machine.root))
+    run_module("_host_work", state="done", packages="unfinished", root=str(machine.root))
     assert machine.ran == ["install --fix-broken --no-remove"]
 
 
 def test_old_package_lists_are_fetched_but_not_by_a_dry_run(machine: Machine, run_module):
     os.utime(machine.root / "lists", (0, 0))
-    run_module("host_work", packages="docker", _ansible_check_mode=True)
-    run_module("host_work", packages="none")
+    run_module("_host_work", packages="docker", _ansible_check_mode=True)
+    run_module("_host_work", packages="none")
     assert machine.ran == []
-    run_module("host_work", packages="docker")
+    run_module("_host_work", packages="docker")
     assert machine.ran == ["update"]
 
 
@@ -251,6 +251,6 @@ def test_no_new_kernel_stops_mongodb(machine, run_module, monkeypatch, running, 
     monkeypatch.setattr(os, "uname", lambda: os.uname_result(("Linux", "node1", running, "", "x86_64")))
     machine.simulated = f"Inst linux-image-{coming} (1 Ubuntu:24.04 [amd64])\n" if coming else ""
     asked = {"packages": "all", "download": True, "mongodb_version": "8.0", "root": str(machine.root), **options}
-    answer = run_module("host_work", **asked)
+    answer = run_module("_host_work", **asked)
     assert answer.get("failed", False) == bool(said) and said in answer.get("msg", "")
     assert not (said and machine.ran)

@@ -20,7 +20,7 @@ Lock = t.Callable[..., "dict[str, t.Any]"]
 def lock(tmp_path: pathlib.Path, run_module: t.Callable[..., dict[str, t.Any]]) -> Lock:
     def ask(state: str, run: str, pid: int = 1, machine: str = "m", **params: t.Any) -> dict[str, t.Any]:
         holder = {"user": "ana", "controller": "laptop7", "machine": machine, "pid": pid, "pid_started": 5}
-        return run_module("rollout_lock", state=state, run=run, holder=holder, root=str(tmp_path), **params)
+        return run_module("_rollout_lock", state=state, run=run, holder=holder, root=str(tmp_path), **params)
 
     return ask
 

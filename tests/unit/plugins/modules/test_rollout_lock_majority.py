@@ -22,7 +22,7 @@ class Controller:
 
     def ask(self, host, given):
         who = {"user": self.name, "controller": self.name, "machine": self.name, "pid": 1, "pid_started": 5}
-        return self.run_module("rollout_lock", **given, holder=who) if host in self.reaches else LOST
+        return self.run_module("_rollout_lock", **given, holder=who) if host in self.reaches else LOST
 
     def call(self, state, **more):
         return self.lock.call({"state": state, "run": self.name, "heartbeat": 0.01, "lease": 100, **more})

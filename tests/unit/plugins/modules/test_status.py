@@ -25,7 +25,7 @@ def test_a_member_is_judged_by_the_slot_in_use(tmp_path, monkeypatch, run_module
     docker.chmod(0o755)
     monkeypatch.setenv("PATH", f"{docker.parent}:{os.environ['PATH']}")
 
-    answer = run_module("status", tiers=["api", "redis"], root=str(tmp_path), backups=str(tmp_path))
+    answer = run_module("_status", tiers=["api", "redis"], root=str(tmp_path), backups=str(tmp_path))
     tiers = answer["tiers"]
     assert answer["report"]["compared"]["observed"]["members"]["api"]["running"] == ["r2"]
     assert list(tiers) == ["api"]

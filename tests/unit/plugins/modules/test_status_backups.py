@@ -18,9 +18,9 @@ def test_a_failed_copy_and_volumes_are_reported(run_module, tmp_path, monkeypatc
     }
     write_files(root, files)
     host = {"root": str(root), "backups": str(root / "backup"), "backup_place": 1}
-    result = run_module("status", tiers=["shop", "site"], **host)
+    result = run_module("_status", tiers=["shop", "site"], **host)
     failing, pruning = result["backup_problems"]
     assert "redis fails: GONE: the bucket." in failing and pruning == "Old backups of redis: TOO_MANY"
     assert {name: member["has_data"] for name, member in result["tiers"].items()} == {"shop": True, "site": False}
-    without_redis = run_module("status", tiers=[], backup_tiers=["mongodb"], **host)
+    without_redis = run_module("_status", tiers=[], backup_tiers=["mongodb"], **host)
     assert without_redis["backup_problems"] == []

@@ -12,7 +12,7 @@ import pytest
 from click.testing import CliRunner
 from health_hosts import DAY, HOUR
 
-from ansible_collections.novacorrente.platform.plugins.filter.status_report import status_report
+from ansible_collections.novacorrente.platform.plugins.filter._status_report import status_report
 from corrente import installation
 from corrente.checks import OK, Check
 from corrente.commands import doctor, status
@@ -92,7 +92,7 @@ def assert_all_forms_say(cause, root, corrente, run_module):
         # Outside a process of its own, the other lines of `doctor` come before the document.
         document = json.loads(done.stdout[done.stdout.index("{\n") :])
         assert (done.exit_code, document["ok"]) == (bool(cause), not cause)
-    seen = run_module("status", tiers=["redis"], root=str(root), backups=str(root / "backup"), backup_place=1)
+    seen = run_module("_status", tiers=["redis"], root=str(root), backups=str(root / "backup"), backup_place=1)
     gates = {"redis": {"verdict": "pass"}}
     full = status_report({"a": seen["tiers"]}, {"redis": ["a"]}, gates, reports={"a": seen["report"]})
     assert (full["ok"], bool(full["problems"])) == (not cause, bool(cause)) and cause in full["text"]

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.filter.status_report import status_report
+from ansible_collections.novacorrente.platform.plugins.filter._status_report import status_report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import channels, delivery
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.prometheus import check_prometheus

@@ -81,7 +81,7 @@ def test_an_applications_own_variables_win(tmp_path, monkeypatch, on, expected):
     shop = {"image": "shop:1", "hosts": "web", "env": {"OTEL_PROPAGATORS": "b3"}, "secrets": {"OTEL_LOGS_EXPORTER": "otlp"}}
     site = Site(tmp_path, {"web": ["app1"]}, platform_traces=on, platform_apps={"shop": shop})
     # In a run, `tier` is the application's name. Here it is the role's.
-    text = "{{ lookup('novacorrente.platform.app', 'shop', part='release').files['release/compose.yml'] }}"
+    text = "{{ lookup('novacorrente.platform._app', 'shop', part='release').files['release/compose.yml'] }}"
     given = yaml.safe_load(site.value("app", text, "app1"))["services"]["app"]["environment"]
     given = {name: value for name, value in given.items() if re.fullmatch(r"OTEL_(SERVICE_NAME|PROPAGATORS|(TRACES|LOGS)_EXPORTER)", name)}
     assert given == {"OTEL_PROPAGATORS": "b3", **expected}
@@ -92,7 +92,7 @@ def test_an_application_with_its_own_endpoint_exports_traces(tmp_path, monkeypat
     monkeypatch.setattr(apps.image, "resolve", lambda image, *_access: apps.image.ImageConfig(image, command=["run"]))
     shop = {"image": "shop:1", "hosts": "web", key: {f"OTEL_EXPORTER_OTLP_{name}": "https://a.test"}}
     site = Site(tmp_path, {"web": ["app1"]}, platform_traces=True, platform_apps={"shop": shop})
-    text = "{{ lookup('novacorrente.platform.app', 'shop', part='release').files['release/compose.yml'] }}"
+    text = "{{ lookup('novacorrente.platform._app', 'shop', part='release').files['release/compose.yml'] }}"
     given = yaml.safe_load(site.value("app", text, "app1"))["services"]["app"]["environment"]
     assert given["OTEL_TRACES_EXPORTER"] == "otlp"
 

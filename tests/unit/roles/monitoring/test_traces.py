@@ -55,6 +55,6 @@ def test_an_existing_lock_file_gets_a_new_server_only_on_request(in_use, named, 
 def test_an_application_sends_to_the_store_unless_it_names_an_endpoint(tmp_path, monkeypatch, env, expected):
     monkeypatch.setattr(apps.image, "resolve", lambda image, *_access: apps.image.ImageConfig(image, command=["run"]))
     site = Site(tmp_path, GROUPS, **ON, platform_apps={"shop": {"image": "shop:1", "hosts": "web", "env": env}})
-    text = "{{ lookup('novacorrente.platform.app', 'shop', part='release').files['release/compose.yml'] }}"
+    text = "{{ lookup('novacorrente.platform._app', 'shop', part='release').files['release/compose.yml'] }}"
     given = yaml.safe_load(site.value("app", text, "app1"))["services"]["app"]["environment"]
     assert (given["OTEL_TRACES_EXPORTER"], given[ENDPOINT], given.get(CERTIFICATE)) == ("otlp", *expected)

@@ -12,7 +12,7 @@ def test_a_task_has_its_defaults_environment_and_errors_either_way(tmp_path, var
     # The gate asks this program for the containers.
     docker = f'#!/bin/sh\necho "$WORD $(ls {tmp_path}/tmp)" >{tmp_path}/seen\n'
     gate = {"novacorrente.platform.container_gate": {"tier": "web"}, "environment": {"WORD": "given", "TMPDIR": f"{tmp_path}/tmp"}}
-    wrong = {"novacorrente.platform.journal": {"state": "odd"}}
+    wrong = {"novacorrente.platform._journal": {"state": "odd"}}
     defaults = {"group/novacorrente.platform.gates": {"wait": False, "required": False}}
     play = {"hosts": "all", "gather_facts": False, "module_defaults": defaults, "tasks": [gate, wrong]}
     hosts = {"one": {**HERE, "ansible_pipelining": True, **variables}}

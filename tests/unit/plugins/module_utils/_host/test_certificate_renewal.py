@@ -15,7 +15,7 @@ import pytest
 import yaml
 from cryptography import x509
 
-from ansible_collections.novacorrente.platform.plugins.action.certificate_renewal import earlier_certificate
+from ansible_collections.novacorrente.platform.plugins.action._certificate_renewal import earlier_certificate
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import certificate_series, manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Series, stored_series
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import Answer

@@ -185,7 +185,7 @@ def test_an_alert_reaches_the_rule_file_as_it_was_written():
 def test_only_the_client_gets_the_password(uses, user):
     login = {**SESSION["login"], "json": {"password": trust_as_template("{{ vault_probe }}")}}
     variables = variables_with(api={**API, "uses": uses, "probe_session": {**SESSION, "login": login}}, applier={})
-    names = "[__probe_plan, __probe_sessions, __probe_systems, lookup('novacorrente.platform.app', 'api')]"
+    names = "[__probe_plan, __probe_sessions, __probe_systems, lookup('novacorrente.platform._app', 'api')]"
     plan, sessions, systems, settings = evaluate("probe", "{{ " + names + " }}", vault_probe=PASSWORD, **variables)
     assert sessions["api"]["login"]["json"] == {"password": PASSWORD}
     assert user in systems["neo4j"]["username"] and "neo4j" in plan["session_kinds"]

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 from applications import BASE, DOMAIN
 
-from ansible_collections.novacorrente.platform.plugins.filter.status_report import status_report
+from ansible_collections.novacorrente.platform.plugins.filter._status_report import status_report
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.place import warning_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources

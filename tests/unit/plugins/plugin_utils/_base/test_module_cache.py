@@ -10,15 +10,16 @@ import sys
 
 from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import module_cache
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import dispatch, module_cache
 
-MODULE = "ansible_collections.novacorrente.platform.plugins.modules.state_copy"
+MODULE = "ansible_collections.novacorrente.platform.plugins.modules._engine"
 ARCHIVE = module_cache.archive()
 
 
 def launch(home, archive="", version="v1", **arguments):
     """Without site-packages, as on a host that has no Ansible."""
-    call = (MODULE, json.dumps({"ANSIBLE_MODULE_ARGS": {"root": str(home / "root"), **arguments}}), version, archive)
+    _module, given = dispatch.addressed("state_copy", {"root": str(home / "root"), **arguments})
+    call = (MODULE, json.dumps({"ANSIBLE_MODULE_ARGS": given}), version, archive)
     other_home = f"pwd.getpwuid = lambda uid: pwd.struct_passwd(('', '', uid, 0, '', {str(home)!r}, ''))"
     text = f"{module_cache.LAUNCHER.read_text()}\n{other_home}\nlaunch(*{call!a})\n"
     done = subprocess.run([sys.executable, "-S", "-E"], input=text, cwd=home, capture_output=True, text=True, timeout=120, check=False)

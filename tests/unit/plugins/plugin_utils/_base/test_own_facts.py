@@ -6,7 +6,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.vars.manager import VariableManager
 
-import ansible_collections.novacorrente.platform.plugins.lookup.hosts  # noqa: F401
+import ansible_collections.novacorrente.platform.plugins.lookup._hosts  # noqa: F401
 
 
 @pytest.mark.parametrize("setter", ["set_host_facts", "set_nonpersistent_facts"])

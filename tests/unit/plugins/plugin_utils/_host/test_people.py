@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 from staff import KEY, PASSWORDS, PEOPLE, VARIABLES
 
-from ansible_collections.novacorrente.platform.plugins.modules.host_people import GROUP, Account, plan
+from ansible_collections.novacorrente.platform.plugins.modules._host_people import GROUP, Account, plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.people import people_accounts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.people import problems
 

@@ -73,7 +73,7 @@ def test_a_host_that_misses_a_deployment_is_fenced_until_the_rollback(off):
         run, made = attempt(world, release, off)
         assert run.succeeded() and running(world) == {**dict.fromkeys("abc", expected), off: "old"}
         assert world.members["web", off].fence("old") == cause
-        writes = [call.module == "rollout_lock" and "desired" in call.arguments for call in made]
+        writes = [call.module == "_rollout_lock" and "desired" in call.arguments for call in made]
         noted = writes.index(True)
         assert set(made[noted].arguments["desired"]["apps"]["web"]["coming"][0]["releases"].values()) == {expected}
         assert not any(call.module == "app_command" or call.arguments.get("state") == "active" for call in made[:noted])

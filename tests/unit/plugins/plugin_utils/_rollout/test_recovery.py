@@ -29,7 +29,7 @@ def play(sequence, answers=(), variables=(), facts=(), until="platform-backup*.t
     due = advance(Branch(engine.play(sequence, data)), None, None)
     while due:
         branch, call = due.pop(0)
-        if until in repr(call) or (call.module == "rollout_lock" and not call.dry):
+        if until in repr(call) or (call.module == "_rollout_lock" and not call.dry):
             break
         made.append(repr(call) + call.given)
         due += advance(branch, next((answers[text] for text in answers if text in made[-1]), {}), None)

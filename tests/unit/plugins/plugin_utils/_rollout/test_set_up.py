@@ -125,8 +125,8 @@ def test_what_the_tasks_are_told(given, name, options):
     [
         ({}, ["push"]),
         ({"services_due": True}, []),
-        ({"changed": "b"}, ["probe_program", "probe_program"]),
-        ({"changed": "b", "answers": {"probe_program": FAILED}}, ["probe_program"]),
+        ({"changed": "b"}, ["_probe_program", "_probe_program"]),
+        ({"changed": "b", "answers": {"_probe_program": FAILED}}, ["_probe_program"]),
         ({"changed": "b", "readdressed": ["b"]}, []),
         ({"changed": "b", "dry": True}, []),
         (EMPTY, []),

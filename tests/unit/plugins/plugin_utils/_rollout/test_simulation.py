@@ -19,11 +19,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tur
 
 ROLLBACK = ""
 KILLS = ("kill", "kill after", "hang")
-AROUND = {"rollout_lock taken", "rollout_lock renewed", "rollout_lock released", "command", "app_gate preflight"}
-AROUND |= {"probe_program start", "probe_program baseline", "probe_program stop", "desired_state"}
-AROUND |= {"load_authority", "save_authority", "escrow", "report", "_app_pages counted"}
+AROUND = {"_rollout_lock taken", "_rollout_lock renewed", "_rollout_lock released", "command", "app_gate preflight"}
+AROUND |= {"_probe_program start", "_probe_program baseline", "_probe_program stop", "desired_state"}
+AROUND |= {"load_authority", "save_authority", "escrow", "report", "app_pages counted"}
 DEPLOYS = {"inspect", "findings", "checkout", "push", "release staged", "app_command", "converged", "recipes"}
-DEPLOYS |= {"_app_pages sampled", "_app_pages replayed"}
+DEPLOYS |= {"app_pages sampled", "app_pages replayed"}
 SWITCH = {"release active", "app_gate after", "haproxy_server drained", "haproxy_server ready"}
 PASSED = {"release retired", "app_gate final", "release proven"}
 
@@ -42,7 +42,7 @@ def kinds_of(made):
     [
         ("new", {*DEPLOYS, "cleanup", *SWITCH, *PASSED}),
         (ERRS, {*DEPLOYS - {"converged", "recipes"}, *SWITCH, "diagnostics", "release reverted"}),
-        (ROLLBACK, {"release reported", "app_copy recall", *SWITCH, *PASSED}),
+        (ROLLBACK, {"release reported", "_app_copy recall", *SWITCH, *PASSED}),
     ],
     ids=["a release", "a failed release", "a rollback"],
 )
@@ -59,7 +59,7 @@ def test_every_fault_at_every_call(platform, wanted, covered):
         ("all commands", "new", "app_command"),
         ("stop first", "new", "alert_silence expired"),
         ("stop first", CRASHES, "release reverted"),
-        ("stop first", ERRS, "_app_pages watched"),
+        ("stop first", ERRS, "app_pages watched"),
         ("stop first", LOSES_PAGES, "release reverted"),
         ("one host", LOSES_PAGES, "release reverted"),
         ("stop first", ROLLBACK, "app_gate before"),
