@@ -15,7 +15,7 @@ from ansible.errors import AnsibleActionFail
 from ansible.module_utils.urls import open_url
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import divert
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._monitoring import channels, delivery
 
@@ -29,7 +29,7 @@ class HostSilent(AnsibleActionFail):
 def ask(url: str, inventory: Inventory, path: str, body: object) -> str:
     try:
         with open_url(
-            url + path,
+            tunnel.reachable_url(url + path, checks=True),
             data=None if body is None else json.dumps(body),
             headers={"Content-Type": "application/json"},
             url_username=inventory.value("platform_prometheus_username", ""),
@@ -71,7 +71,7 @@ class ActionModule(ActionBase):
         _unused, args = self.validate_argument_spec(argument_spec=ARGUMENTS)
         inventory = Inventory(task_vars or {}, self._templar)
         wanted = chosen(inventory, args["only"])
-        divert(inventory.value("__platform_tunnel", ""))
+        tunnel.use(inventory.value("__platform_tunnel", ""))
         asking = functools.partial(ask, args["url"], inventory)
         try:
             running = json.loads(asking("/api/v2/status", None))["config"]["original"]

@@ -13,6 +13,7 @@ import typing as t
 from ansible.errors import AnsibleFilterError
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import join
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.tunnel import reachable_url
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import fact_of, with_leftovers
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.findings import findings_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import notification_differs, objects
@@ -212,6 +213,7 @@ class FilterModule:
             "_people_accounts": people_accounts,
             "_postgresql_config": postgresql_config,
             "_probe_plan": probe_plan,
+            "_reachable": reachable_url,
             "_size_in_bytes": size_in_bytes,
             "_tier_certificates": tier_certificates,
             "_uptime_targets": uptime_targets,

@@ -65,7 +65,7 @@ extends_documentation_fragment:
   - novacorrente.platform.gate
 requirements:
   - neo4j >= 5.14 (Python)
-  - pymongo >= 4.3 (Python), where O(outbox) is read from MongoDB
+  - pymongo >= 4.13 (Python), where O(outbox) is read from MongoDB
 options:
   subject:
     description: What is checked, the servers or their appliers. V(applier) needs O(outbox) or O(newest).

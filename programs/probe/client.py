@@ -27,7 +27,7 @@ import sys
 import time
 import typing as t
 
-from ...plugins.module_utils._base import content, tunnel
+from ...plugins.module_utils._base import content, tunnel, tunnel_loop
 from ...plugins.module_utils._base.processes import playbook, started
 from . import assets
 
@@ -303,7 +303,6 @@ def redis(config: Config, ca_file: str) -> Request:
 
 def neo4j(config: Config, ca_file: str, writer: Session) -> Request:
     """Writes through an application, and waits until the graph has that. Reads at the members in turn."""
-    sys.modules.update(dict.fromkeys(("numpy", "pandas", "pyarrow")))  # type: ignore[arg-type]  # not to be loaded along, which takes longer than all else
     import neo4j
 
     trust = neo4j.TrustCustomCAs(ca_file) if ca_file else neo4j.TrustSystemCAs()
@@ -505,7 +504,7 @@ def start(config: Config) -> None:
     """Go to the background; the process that was called ends with what the other one says."""
     pid = config["parent"] if "parent" in config else playbook()
     parent = pid, started(pid)
-    tunnel.divert(config.get("tunnel", ""))
+    tunnel.use(config.get("tunnel", ""))
     if config.get("is_public"):
         tunnel.prefer_direct(config["address"], 443)
     home = config["directory"]
@@ -545,7 +544,8 @@ def start(config: Config) -> None:
         if config["ca"]:
             with open(config["ca_file"], "w", encoding="utf-8") as authority:
                 authority.write(config["ca"])
-        asyncio.run(main(out))
+        with asyncio.Runner(loop_factory=tunnel_loop.Loop) as runner:
+            runner.run(main(out))
 
 
 if __name__ == "__main__":

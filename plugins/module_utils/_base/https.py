@@ -19,6 +19,7 @@ import time
 import typing as t
 import urllib.parse
 
+from . import tunnel
 from .addresses import AddressError, split
 
 # What kept an answer from being seen. Which of them is a fact about the other side, and which is only darkness, is for the gate to say.
@@ -166,7 +167,7 @@ class Client:
         if is_local:
             connection.sock = unix_socket(self.place.host, self.timeout)
         else:
-            connection.connect()
+            connection.sock = tunnel.connect(self.place.host, self.place.port, self.timeout)
         self._connection = connection
         if self.place.secure:
             assert self.context

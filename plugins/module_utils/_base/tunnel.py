@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Sends the controller's TCP connections to the platform's addresses through OpenSSH (`ssh -W`).
 
-It needs only the standard library. Python imports it as `sitecustomize` in tasks that have __platform_tunnel_environment, so that modules, their
-drivers and the probe need not know of it. The listeners end with their process; an idle SSH connection ends after LINGER seconds.
+Each client asks `target` where to connect, and gets a port of the loopback. The listeners end with their process, and
+an idle SSH connection ends after LINGER seconds. It needs only the standard library.
 
 While the first registry's host is off, it also redirects that registry's port to a standby, even without SSH.
 
@@ -24,6 +24,7 @@ import subprocess
 import threading
 import time
 import typing as t
+import urllib.parse
 
 # Names the file with the routes.
 VARIABLE = "PLATFORM_TUNNEL"
@@ -31,7 +32,6 @@ DIRECT = "PLATFORM_TUNNEL_DIRECT"
 LINGER = 60
 # Seconds for which a host that did not answer is not asked again. The hosts' firewall limits new SSH connections.
 RETRY = 3
-CONNECT = socket.socket.connect
 
 
 class Host(t.NamedTuple):
@@ -135,44 +135,58 @@ def tunnel_of(file: str, _process: int) -> Tunnel:
     return Tunnel(routes, stored["directory"], stored.get("redirects", {}))
 
 
-def reachable(authority: str, file: str) -> str:
-    """The `host:port` at which another program, such as skopeo, reaches ``authority``. The private CA's certificates name the loopback too."""
+def use(file: str) -> None:
+    """Lets this process and its children reach the platform by the routes in ``file``, if there is one."""
     if file:
-        authority = tunnel_of(file, os.getpid()).redirects.get(authority, authority)
-    address, _colon, port = authority.partition(":")
-    if not file or address not in tunnel_of(file, os.getpid()).routes:
+        os.environ[VARIABLE] = file
+
+
+def target(host: str, port: int, checks: bool = True, file: str = "") -> tuple[str, int]:
+    """Returns where to connect in order to reach a port, by the routes in ``file`` or those in use.
+
+    If it ``checks``, it logs in first, and raises OSError with the cause. Otherwise the connection ends at once.
+    """
+    file = file or os.environ.get(VARIABLE, "")
+    if not file:
+        return host, port
+    tunnel, address = tunnel_of(file, os.getpid()), host
+    with contextlib.suppress(OSError):
+        address = socket.gethostbyname(host)
+    if standby := tunnel.redirects.get(f"{address}:{port}"):
+        address, _colon, number = standby.partition(":")
+        host, port = address, int(number)
+    if address not in tunnel.routes or f"{address}:{port}" == os.environ.get(DIRECT):
+        return host, port
+    if checks:
+        tunnel.host_for(address)
+    return "127.0.0.1", tunnel.local_port(address, port)
+
+
+def connect(host: str, port: int, timeout: float | None) -> socket.socket:
+    """Opens a TCP connection, through SSH if the address is one of the platform's."""
+    connection = socket.create_connection(target(host, port), timeout)
+    connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    return connection
+
+
+def reachable(authority: str, file: str = "", checks: bool = False, port: int = 443) -> str:
+    """Returns the `host:port` that a client has to name. The private CA's certificates name the loopback too."""
+    if not (file or os.environ.get(VARIABLE)):
         return authority
-    return f"127.0.0.1:{tunnel_of(file, os.getpid()).local_port(address, int(port or 443))}"
+    given = urllib.parse.urlsplit(f"//{authority}")
+    place = given.hostname or "", given.port or port
+    found = target(*place, checks, file)
+    return authority if found == place else f"{found[0]}:{found[1]}"
+
+
+def reachable_url(url: str, file: str = "", checks: bool = False) -> str:
+    """Does what `reachable` does, for a URL."""
+    parts = urllib.parse.urlsplit(url)
+    return parts._replace(netloc=reachable(parts.netloc, file, checks, 80 if parts.scheme == "http" else 443)).geturl()
 
 
 def prefer_direct(address: str, port: int) -> None:
-    """This process reaches that port without SSH if it can, and so meets the host's firewall as visitors do."""
-    # Not a global: a task also has this file as `sitecustomize`.
-    os.environ[DIRECT] = f"{address}:{port}"
-    try:
+    """Lets this process reach a port without SSH if it can, so that it meets the host's firewall as visitors do."""
+    with contextlib.suppress(OSError):
         socket.create_connection((address, port), 2).close()
-    except OSError:
-        del os.environ[DIRECT]
-
-
-def divert(file: str) -> None:
-    """From now on, this process connects to the platform's addresses through SSH. Without a file, nothing changes."""
-
-    def connect(client: socket.socket, target: t.Any) -> None:
-        if client.family == socket.AF_INET and client.type == socket.SOCK_STREAM:
-            tunnel = tunnel_of(file, os.getpid())
-            if standby := tunnel.redirects.get(f"{target[0]}:{target[1]}"):
-                target = standby.partition(":")[0], int(standby.partition(":")[2])
-            if target[0] in tunnel.routes and f"{target[0]}:{target[1]}" != os.environ.get(DIRECT):
-                # A client that waits gets the cause of a failure. An event loop must not wait.
-                if client.gettimeout() != 0:
-                    tunnel.host_for(target[0])
-                target = "127.0.0.1", tunnel.local_port(*target)
-        CONNECT(client, target)
-
-    if file:
-        socket.socket.connect = connect  # type: ignore[assignment,method-assign]
-
-
-if __name__ == "sitecustomize":
-    divert(os.environ[VARIABLE])
+        os.environ[DIRECT] = f"{address}:{port}"

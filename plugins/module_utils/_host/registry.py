@@ -131,7 +131,8 @@ class RegistryImages:
                 raise RegistryError(f"registry_images would move the tag {repository}:{image.tag}, which an application uses. Give {image.digest} a new tag.")
 
     def ask(self, method: str, path: str, context: ssl.SSLContext) -> tuple[int, bytes]:
-        connection = http.client.HTTPSConnection(self.registry, timeout=self.module.params["timeout"], context=context)
+        reached = tunnel.reachable(self.registry, checks=True)
+        connection = http.client.HTTPSConnection(reached, timeout=self.module.params["timeout"], context=context)
         try:
             headers = {"Accept": ", ".join(MANIFEST_TYPES), "Authorization": f"Basic {self.token}"}
             connection.request(method, f"/v2/{path}", headers=headers)
@@ -162,7 +163,7 @@ class RegistryImages:
     def push(self, images: list[Image], holders: dict[str, str]) -> None:
         """From OCI layouts."""
         params, context = self.module.params, ssl.create_default_context(cadata=self.ca)
-        origin = f"https://{tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ''))}"
+        origin = f"https://{tunnel.reachable(self.registry)}"
         login = params["username"], params["password"]
         for image in images:
             self.announce(image)
@@ -183,7 +184,7 @@ class RegistryImages:
             advice = f"install the package skopeo to copy {images[0].source}"
             raise RegistryError(f"{self.module.params['skopeo']!r} is not on the controller; {advice}.")
         with tempfile.TemporaryDirectory(prefix="platform-registry-") as folder:
-            registry = tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ""))
+            registry = tunnel.reachable(self.registry)
             auth_file = os.path.join(folder, "auth.json")
             with open(os.open(auth_file, os.O_WRONLY | os.O_CREAT, 0o600), "w", encoding="utf-8") as stream:
                 json.dump({"auths": {registry: {"auth": self.token}}}, stream)
@@ -221,7 +222,7 @@ class RegistryImages:
             self.module.warn(f"{image.source} includes Windows images, which are copied too. Use a tag for Linux only, or one of: {', '.join(linux)}.")
 
     def copy_one(self, image: Image, command: list[str]) -> None:
-        reached = tunnel.reachable(self.registry, os.environ.get(tunnel.VARIABLE, ""))
+        reached = tunnel.reachable(self.registry)
         environment = beside_proxy(os.environ, reached)
         try:
             done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=self.module.params["copy_timeout"], check=False)

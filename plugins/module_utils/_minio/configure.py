@@ -54,6 +54,8 @@ try:
     from minio.objectlockconfig import DAYS, YEARS, ObjectLockConfig
     from minio.versioningconfig import VersioningConfig
 
+    from . import pools
+
     MINIO_ERROR: str | None = None
 except ImportError:
     MINIO_ERROR = traceback.format_exc()
@@ -88,7 +90,7 @@ class MinioSettings:
             context = ssl.create_default_context(cadata=module.params["ca_certificate"] or None)
         except ssl.SSLError as exc:
             raise SettingsError(f"ca_certificate: not a certificate in PEM form: {exc}") from exc
-        self.http = urllib3.PoolManager(
+        self.http = pools.manager(
             ssl_context=context,
             timeout=urllib3.Timeout(connect=CONNECT_TIMEOUT, read=READ_TIMEOUT),
             retries=urllib3.Retry(total=3, backoff_factor=0.3, status_forcelist=[500, 502, 503, 504], raise_on_status=False),

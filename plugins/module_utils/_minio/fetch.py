@@ -30,6 +30,8 @@ try:
     from minio.error import MinioAdminException, MinioException, S3Error
     from minio.minioadmin import MinioAdmin
 
+    from . import pools
+
     MINIO_ERROR: str | None = None
 except ImportError:
     MINIO_ERROR = traceback.format_exc()
@@ -67,7 +69,7 @@ class Poll:
         self.probe_bucket = probe_bucket
         self.probe_through = probe_through
         self.access_key, self.secret_key = access_key, secret_key
-        self.http = urllib3.PoolManager(
+        self.http = pools.manager(
             num_pools=len(members),
             ssl_context=ssl.create_default_context(cafile=ca_file or None),
             timeout=urllib3.Timeout(connect=CONNECT_TIMEOUT, read=READ_TIMEOUT),

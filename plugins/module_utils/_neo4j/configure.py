@@ -14,7 +14,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.absent import absent
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.steps import SettingsError, diff
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.settings import (
     MARK,
@@ -34,9 +34,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.setti
 )
 
 try:
-    # They take twice as long as the driver itself, for results that nobody asks for here.
-    with absent("numpy", "pandas", "pyarrow"):
-        import neo4j
+    import neo4j
     from neo4j.exceptions import AuthError, DriverError, Neo4jError, ServiceUnavailable
 
     NEO4J_ERROR: str | None = None
@@ -113,7 +111,11 @@ class Neo4jSettings:
     def driver(self, member: str, username: str, password: str) -> neo4j.Driver:
         """A driver of a Community member, or of the cluster. TLS is always verified, names included."""
         addresses = member.split(",")
-        options: dict[str, t.Any] = {"resolver": lambda _address: [neo4j.Address.parse(address) for address in addresses]} if self.enterprise else {}
+
+        def resolve(_address: neo4j.Address) -> list[neo4j.Address]:
+            places = [neo4j.Address.parse(address, default_port=7687) for address in addresses]
+            return [neo4j.Address(tunnel.target(each.host, each.port, checks=len(places) == 1)) for each in places]
+
         return neo4j.GraphDatabase.driver(
             f"{'neo4j' if self.enterprise else 'bolt'}://{addresses[0]}",
             auth=(username, password),
@@ -124,7 +126,7 @@ class Neo4jSettings:
             max_connection_pool_size=4,
             notifications_min_severity="OFF",
             telemetry_disabled=True,
-            **options,
+            resolver=resolve,
         )
 
     def opens(self, member: str, username: str, password: str) -> bool:

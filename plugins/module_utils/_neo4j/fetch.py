@@ -16,8 +16,7 @@ import threading
 import traceback
 import typing as t
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import https
-from ansible_collections.novacorrente.platform.plugins.module_utils._base.absent import absent
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import https, tunnel, tunnel_loop
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import AddressError
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j import cluster_gate as cluster
@@ -25,9 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j impor
 from ansible_collections.novacorrente.platform.plugins.module_utils._neo4j.gate import Database, Fault
 
 try:
-    # They take twice as long as the driver itself, for results that nobody asks for here.
-    with absent("numpy", "pandas", "pyarrow"):
-        import neo4j
+    import neo4j
     from neo4j.exceptions import AuthError, DriverError, Neo4jError
 
     NEO4J_ERROR: str | None = None
@@ -87,6 +84,7 @@ class Bolt:
             neo4j.GraphDatabase.driver(
                 f"bolt://{place.authority}",
                 auth=(username, password),
+                resolver=lambda address: [neo4j.Address(tunnel.target(address.host, address.port))],
                 connection_timeout=timeout,
                 connection_acquisition_timeout=timeout,
                 max_connection_pool_size=2,
@@ -174,15 +172,17 @@ class Outbox:
         if ca_file:
             options.update(tls=True, tlsCAFile=ca_file)
         try:
-            client: pymongo.MongoClient[dict[str, t.Any]] = pymongo.MongoClient(uri, **options)
+            client: pymongo.AsyncMongoClient[dict[str, t.Any]] = pymongo.AsyncMongoClient(uri, **options)
         except (PyMongoError, ValueError) as exc:
             raise AddressError(f"outbox.uri cannot be used: {type(exc).__name__}.") from exc
+        # Only the asynchronous driver lets the members that it discovers be reached through the tunnel.
+        self.loop = tunnel_loop.Loop()
         self.records = client[database].get_collection(collection, read_concern=ReadConcern("majority"))
 
     def newest(self) -> tuple[int | None, str]:
         """The number, 0 for an empty outbox, or None and why not."""
         try:
-            record = self.records.find_one({}, {"_id": 1}, sort=[("_id", -1)])
+            record = self.loop.run_until_complete(self.records.find_one({}, {"_id": 1}, sort=[("_id", -1)]))
         except PyMongoError as exc:
             return None, f"the outbox in MongoDB cannot be read: {type(exc).__name__}"
         number = record["_id"] if record else 0

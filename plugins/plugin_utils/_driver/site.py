@@ -191,6 +191,4 @@ class Site:
 
     def use_tunnel(self) -> None:
         """From now on this process reaches the platform's addresses as the playbooks do."""
-        if routes := self.value("__platform_tunnel", ""):
-            os.environ[tunnel.VARIABLE] = routes
-            tunnel.divert(routes)
+        tunnel.use(self.value("__platform_tunnel", ""))

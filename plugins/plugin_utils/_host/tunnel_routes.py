@@ -8,7 +8,6 @@ Private to this collection.
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import ipaddress
 import json
@@ -91,17 +90,14 @@ def routes_file(inventory: Inventory, catalog: Catalog) -> str:
     redirects = redirects_of(str(inventory.value("platform_registry", "")), own, off) if own else {}
     stored = {"hosts": hosts, "routes": without(routes, off) if uses_ssh else {}, "redirects": redirects}
     os.makedirs(folder, exist_ok=True)
-    with contextlib.suppress(FileExistsError):
-        os.symlink(os.path.realpath(tunnel.__file__), os.path.join(folder, "sitecustomize.py"))
     # Paths in the inventory's SSH options are relative to the project, and modules run in another directory.
     write_file(path, TreeFile("routes.json", json.dumps({**stored, "directory": os.getcwd()}).encode(), "0600"), None)
     return path
 
 
 def environment_of(file: str) -> dict[str, str]:
-    """With it, a Python process connects through the tunnel, and past any HTTP proxy."""
-    paths = [os.path.dirname(file), *filter(None, [os.environ.get("PYTHONPATH")])]
+    """Returns the variables with which the collection's modules use the tunnel, and no HTTP proxy."""
     known = tunnel.tunnel_of(file, os.getpid())
-    direct = [*known.routes, *(standby.partition(":")[0] for standby in known.redirects.values())]
+    direct = ["127.0.0.1", *known.routes, *(standby.partition(":")[0] for standby in known.redirects.values())]
     direct += filter(None, [os.environ.get("no_proxy") or os.environ.get("NO_PROXY")])
-    return {tunnel.VARIABLE: file, "PYTHONPATH": os.pathsep.join(paths), "no_proxy": ",".join(direct), "NO_PROXY": ",".join(direct)}
+    return {tunnel.VARIABLE: file, "no_proxy": ",".join(direct), "NO_PROXY": ",".join(direct)}

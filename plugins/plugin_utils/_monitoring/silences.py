@@ -9,6 +9,7 @@ import json
 import time
 import typing as t
 
+from ...module_utils._base import tunnel
 from ...module_utils._base.times import iso
 
 WAIT_TIMEOUT = 5  # seconds, for an Alertmanager that does not answer: a rollout waits for it
@@ -56,8 +57,10 @@ def ask(args: dict[str, t.Any]) -> dict[str, t.Any]:
     result: dict[str, t.Any] = {"changed": True, "id": ""}
     path, method = ("silences", "POST") if made else (f"silence/{args['id']}", "DELETE")
     try:
+        url = tunnel.reachable_url(args["url"], checks=True)
         answer = open_url(
-            f"{args['url']}/api/v2/{path}",
+            f"{url}/api/v2/{path}",
+            use_proxy=url == args["url"],
             method=method,
             data=json.dumps(silence(args, time.time())) if made else None,
             headers={"Content-Type": "application/json"},

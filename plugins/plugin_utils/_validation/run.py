@@ -16,8 +16,8 @@ import typing as t
 
 from ansible.errors import AnsibleActionFail
 
+from ...module_utils._base import tunnel
 from ...module_utils._base.inert import hide_secrets
-from ...module_utils._base.tunnel import divert
 from .._apps.build import image_name
 from .._apps.image import pinned
 from .._apps.load import Inventory, survey
@@ -190,7 +190,7 @@ class Validation:
             raw[name]["hostvars"] = shared
             checks.check_secret_templates(findings, name, raw[name], secrets)
         if online and managed:
-            divert(resolver.app_view({**raw[managed[0]], "hostvars": task_vars["hostvars"]}).value("__platform_tunnel", ""))
+            tunnel.use(resolver.app_view({**raw[managed[0]], "hostvars": task_vars["hostvars"]}).value("__platform_tunnel", ""))
         architectures: Offered = {}
         directories = sorted({str(values["inventory_dir"]) for values in raw.values() if values.get("inventory_dir")})
         check_app_files(findings, self._loader, inventory_files(directories), inventory.applications())

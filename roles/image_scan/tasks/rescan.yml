@@ -12,7 +12,7 @@
   block:
     - name: Raise the alert ImagesVulnerable, or end it
       ansible.builtin.uri:
-        url: "{{ item }}/api/v2/alerts"
+        url: "{{ item | novacorrente.platform._reachable(__platform_tunnel) }}/api/v2/alerts"
         method: POST
         url_username: "{{ platform_prometheus_username }}"
         url_password: "{{ platform_prometheus_password }}"

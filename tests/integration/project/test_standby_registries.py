@@ -182,10 +182,7 @@ def test_the_controller_pushes_to_the_standby_and_resolves_tags_there(
     params = {"registry": first, "username": LOGIN[0], "password": LOGIN[1], "images": listed, "in_use": []}
     params.update(ca_certificate=(pair.home / "ca.crt").read_text(), timeout=5, copy_timeout=60)
     params.update(skopeo="skopeo", source_authfile=None)
-    with monkeypatch.context() as diverted:
-        diverted.setattr("socket.socket.connect", tunnel.CONNECT)
-        tunnel.divert(file)
-        pushed = RegistryImages(Pushing(params, print)).run()["pushed"]
+    pushed = RegistryImages(Pushing(params, print)).run()["pushed"]
     assert pushed == [f"{first}/web@{stored.digest}", f"{first}/by-skopeo@{other.digest}"]
     access = image.Access(first, f"{pair.home}/ca.crt", {first: LOGIN}, {}, file)
     assert image.inspect(image.image_of(f"{first}/web:1"), access).reference == f"{first}/web:1@{stored.digest}"
