@@ -10,11 +10,10 @@ import stat
 import typing as t
 
 import click
-from ansible._internal._datatag._tags import Origin
 from ansible.parsing.vault import is_encrypted
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, read_file, write_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import input_limits
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ansible_internals, input_limits
 from corrente import presets
 from corrente.errors import Failure
 from corrente.inventory import Inventory
@@ -32,7 +31,7 @@ def file_of(inventory: Inventory, variable: str = VARIABLE, default: str = DEFAU
     """The file that has a variable of all hosts, or the one that should get it."""
     for name, value in inventory.hostvars.raw_get(inventory.groups["all"][0]).items():
         if name == variable:
-            origin = Origin.get_tag(value) or Origin.get_tag(name)
+            origin = ansible_internals.origin_of(value) or ansible_internals.origin_of(name)
             if origin and origin.path and pathlib.Path(origin.path).suffix in ("", ".yml", ".yaml"):
                 return pathlib.Path(origin.path)
             advice = MOVE if variable == VARIABLE else f"Move it into {default}."

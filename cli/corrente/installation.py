@@ -3,16 +3,13 @@
 
 from __future__ import annotations
 
-import atexit
 import configparser
 import functools
-import importlib
 import os
 import pathlib
 import sysconfig
 import time
 
-PLUGINS = "ansible_collections.novacorrente.platform.plugins."
 DEFAULT_COLLECTIONS = "~/.ansible/collections:/usr/share/ansible/collections"
 # When the command began, on the monotonic clock. This module is among the first that it imports.
 STARTED = time.monotonic()
@@ -62,17 +59,7 @@ def load_ansible() -> None:
     """Call it before the first import of the collection."""
     from ansible.utils import collection_loader
 
-    from corrente import precompiled
-
     if not vars(collection_loader)["AnsibleCollectionConfig"].collection_finder:
-        store, file = precompiled.Store(collection()), cache_directory() / "precompiled"
-        store.load(file)
-        atexit.register(store.save, file)
-        precompiled.keep_dataclasses(store)
-        precompiled.keep_routing(store)
         from ansible.plugins.loader import init_plugin_loader
 
         init_plugin_loader()
-        importlib.import_module(f"{PLUGINS}plugin_utils._base.compiled_once")
-        precompiled.keep_role_metadata(store)
-        precompiled.keep_templates(store)

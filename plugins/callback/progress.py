@@ -92,8 +92,8 @@ class CallbackModule(CallbackBase):
             self._begin(host, task, name)
 
     def v2_runner_on_ok(self, result: t.Any) -> None:
-        host = result._host.get_name()
-        if host in self.steps and step_of(result._task):
+        host = result.host.get_name()
+        if host in self.steps and step_of(result.task):
             self.steps[host] = (*self.steps[host][:2], time.time())
 
     v2_runner_on_unreachable = v2_runner_on_ok

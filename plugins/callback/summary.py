@@ -29,7 +29,7 @@ from ansible.plugins.callback.default import CallbackModule as Default
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processes import COMMAND
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import failed_commands, run_result, short_output
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ansible_internals, failed_commands, run_result, short_output
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.advice import for_this_user
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.status_line import STATUS
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
@@ -129,7 +129,7 @@ class CallbackModule(Default):
     def v2_runner_item_on_failed(self, result: t.Any) -> None:
         if self.brief:
             causes = causes_of(result.result, result.task.name, result.task.delegate_to or "")
-            self.item_causes.setdefault((result.host.name, result.task._uuid), []).extend(causes)
+            self.item_causes.setdefault((result.host.name, ansible_internals.id_of(result.task)), []).extend(causes)
         else:
             super().v2_runner_item_on_failed(result)
 
@@ -147,7 +147,7 @@ class CallbackModule(Default):
             super().v2_runner_on_unreachable(result)
 
     def failure(self, word: str, result: t.Any) -> None:
-        of_items = self.item_causes.pop((result.host.name, result.task._uuid), [])
+        of_items = self.item_causes.pop((result.host.name, ansible_internals.id_of(result.task)), [])
         first, *others = of_items or causes_of(result.result, result.task.name, result.task.delegate_to or "")
         details = [line for line in dict.fromkeys(others) if ("detail", line) not in self.said]
         self.said.update(("detail", line) for line in details)

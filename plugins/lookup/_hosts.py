@@ -14,15 +14,13 @@ import typing as t
 from ansible.errors import AnsibleError, AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
-# Every playbook loads this lookup first.
-import ansible_collections.novacorrente.platform.plugins.plugin_utils._base.compiled_once  # noqa: F401
-import ansible_collections.novacorrente.platform.plugins.plugin_utils._base.own_facts  # noqa: F401
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.job_inventory import align_with_project
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import hosts_off, lock_hosts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import resolved_within
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.ansible_internals import manager_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.extra_variables import normalize_run
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, manager_of, with_hostvars
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import check_size, with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory_checks import check_run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import managed_hosts, single_tiers

@@ -13,6 +13,7 @@ import types
 import typing as t
 import unittest.mock
 
+import compiled_templates
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
@@ -22,7 +23,6 @@ from plays import write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import load
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.options import typed_variables
-from corrente import precompiled
 from inventories import copy_example
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
@@ -45,7 +45,7 @@ SECRETS = {
 SHARED = {"applier": ["neo4j"], "prometheus_portal": ["prometheus"], "prometheus_grafana": ["prometheus"]}
 
 LOADER = DataLoader()
-precompiled.keep_templates(precompiled.Store(REPOSITORY))
+compiled_templates.keep()
 
 
 Inventory = tuple[dict[str, list[str]], dict[str, dict[str, t.Any]]]

@@ -25,10 +25,11 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.spec i
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.target import cluster_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS, manager_of, name_faulty_file
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.ansible_internals import loader_of, manager_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import MAX_APPLICATIONS, name_faulty_file
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import dependencies_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import as_written, loader_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import as_written
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog import sizes
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog, Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import (

@@ -13,6 +13,7 @@ from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.module_utils.parsing.convert_bool import boolean
 
+from . import ansible_internals
 from .module_cache import LOST, CachedModuleAction
 
 Answer = dict[str, t.Any]
@@ -49,9 +50,9 @@ def connection_of(action: t.Any, variables: t.Mapping[str, t.Any], context: t.An
 
     task = action._task
     name = chosen("ansible_connection", task.connection)
-    owner = {"task_uuid": task._uuid, "ansible_playbook_pid": str(os.getppid())}
+    owner = {"task_uuid": ansible_internals.id_of(task), "ansible_playbook_pid": str(os.getppid())}
     connection = loader.connection_loader.get(name, context, **owner)
-    plugins = {"connection": connection, "shell": connection._shell}
+    plugins = {"connection": connection, "shell": ansible_internals.shell_of(connection)}
     if boolean(chosen("ansible_become", bool(task.become))):
         plugins["become"] = loader.become_loader.get(chosen("ansible_become_method", task.become_method))
     connection.set_become_plugin(plugins.get("become"))
@@ -60,7 +61,7 @@ def connection_of(action: t.Any, variables: t.Mapping[str, t.Any], context: t.An
     # The passwords that were typed, or that AWX has given.
     keys.update({key: getattr(context, key) for key in ("password", "become_pass") if getattr(context, key)})
     for kind, plugin in plugins.items():
-        names = [name for name in constants.config.get_plugin_vars(kind, plugin._load_name) if name in variables]
+        names = [name for name in constants.config.get_plugin_vars(kind, ansible_internals.name_of(plugin)) if name in variables]
         plugin.set_options(task_keys=keys, var_options={name: templar.template(variables[name]) for name in names})
     return connection
 

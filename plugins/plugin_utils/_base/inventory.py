@@ -17,6 +17,7 @@ from ansible.inventory.manager import InventoryManager
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ansible_internals
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.places import HIDDEN, parsed_by_mistake
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.yaml_faults import fault_in
 
@@ -102,13 +103,9 @@ def with_hostvars(variables: t.Mapping[str, t.Any], loader: t.Any) -> t.Mapping[
     return {**variables, "hostvars": HostVars(inventory, VariableManager(loader, inventory), loader)}
 
 
-def manager_of(variables: t.Mapping[str, t.Any]) -> t.Any:
-    return getattr(variables.get("hostvars"), "_inventory", None)
-
-
 def left_out(variables: t.Mapping[str, t.Any]) -> list[str]:
     """The hosts that --limit excludes. It does not narrow `groups`."""
-    manager = manager_of(variables)
+    manager = ansible_internals.manager_of(variables)
     if manager is None or not variables.get("ansible_limit"):
         return []
     inside = {host.name for host in manager.get_hosts("all", ignore_restrictions=True)}
@@ -117,8 +114,8 @@ def left_out(variables: t.Mapping[str, t.Any]) -> list[str]:
 
 def unparsed_sources(variables: t.Mapping[str, t.Any]) -> list[str]:
     """Inventory files that Ansible has passed over with a warning, because another source had hosts."""
-    manager = manager_of(variables)
+    manager = ansible_internals.manager_of(variables)
     if manager is None:
         return []
-    parsed = set(manager._inventory.processed_sources)
+    parsed = ansible_internals.parsed_sources(manager)
     return [file for file in source_files(variables.get("ansible_inventory_sources") or ()) if file not in parsed]

@@ -20,8 +20,9 @@ from ansible.inventory.manager import IGNORED
 from ansible.parsing.vault import is_encrypted
 from ansible.utils.display import Display
 
+from . import ansible_internals
 from .input_limits import MAX_BYTES, SAVE_AS_UTF8, Refused, check_bytes, check_yaml, encoding_fault
-from .inventory import inventory_files, manager_of, with_hostvars
+from .inventory import inventory_files, with_hostvars
 from .written import LOADER
 
 YAML_EXTENSIONS = ("", ".yml", ".yaml", ".json")
@@ -133,7 +134,7 @@ def check_stray_hosts(paths: t.Iterable[str], manager: t.Any) -> None:
             cause = f"{shown(path)} seems to be a copy of hosts.yml, and Ansible would use its hosts and addresses too."
             raise Refused(cause, "Move it out of the inventory's directory. If you mean to use it, rename it.")
         hosts = [host for host in manager.hosts.values() if host.vars.get("inventory_file") == path]
-        text, is_parsed = start_of(path).decode(errors="replace"), path in manager._inventory.processed_sources
+        text, is_parsed = start_of(path).decode(errors="replace"), path in ansible_internals.parsed_sources(manager)
         is_program = is_parsed and os.access(path, os.X_OK) and text.startswith(("#!", "\x7fELF"))
         if not hosts or is_program:
             continue
@@ -156,10 +157,12 @@ def check_run(variables: t.Mapping[str, t.Any], loader: t.Any) -> None:
     sources = tuple(variables.get("ansible_inventory_sources") or ())
     if sources in CHECKED:
         return
+    if refusal := ansible_internals.refusal():
+        raise AnsibleError(refusal)
     try:
         check_yaml_files(sources)
         if paths := undeclared_files(sources):
-            check_stray_hosts(paths, manager_of(with_hostvars(variables, loader)))
+            check_stray_hosts(paths, ansible_internals.manager_of(with_hostvars(variables, loader)))
     except Refused as refused:
         raise AnsibleError(str(refused)) from None
     CHECKED.add(sources)

@@ -13,10 +13,11 @@ import os
 import typing as t
 
 from ansible.errors import AnsibleActionFail
-from ansible.module_utils.common.text.converters import to_bytes, to_text
+from ansible.module_utils.common.text.converters import to_bytes
 from ansible.template import trust_as_template
 
 from ...module_utils._base.tree import TreeFile, encode_payload, is_secret
+from . import ansible_internals
 from .options import typed_variables
 from .readers import MAX_FILE_BYTES
 
@@ -30,15 +31,14 @@ ModeOf = t.Callable[[str], str]
 
 def role_path(action: ActionBase) -> str:
     """The directory of the role that the task belongs to."""
-    role = action._task._role
-    if role is None:
+    if not (paths := ansible_internals.role_paths(action._task)):
         raise AnsibleActionFail(f"{action._task.action} renders the templates of a role and can only be used inside one.")
-    return str(to_text(role._role_path))
+    return paths[-1]
 
 
 def role_variables(action: ActionBase, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
     """The task's variables, with the options of its role and of that role's dependencies in their types."""
-    paths = [*(str(role._role_path) for role in action._task._role.get_all_dependencies()), role_path(action)]
+    paths = [*ansible_internals.role_paths(action._task)[:-1], role_path(action)]
     return typed_variables(task_vars, dict.fromkeys(map(os.path.realpath, paths)), action._templar)
 
 

@@ -29,11 +29,6 @@ class RoleLoader(Loader):
 RoleLoader.add_multi_constructor("!", lambda loader, tag, node: node.value)
 
 
-def remembered(_path: str, _source: object, parse: t.Callable[[], t.Any], /) -> t.Any:
-    """`corrente` replaces this with its cache."""
-    return parse()
-
-
 def read_yaml(path: str) -> t.Any:
     """Read once, so callers must not change the result."""
     return _read_yaml(os.path.realpath(path))
@@ -42,9 +37,7 @@ def read_yaml(path: str) -> t.Any:
 @functools.cache
 def _read_yaml(path: str) -> t.Any:
     with open(path, encoding="utf-8") as stream:
-        text = stream.read()
-        stream.seek(0)
-        return remembered(path, text, lambda: yaml.load(stream, Loader=RoleLoader))  # noqa: S506 -- a safe loader
+        return yaml.load(stream, Loader=RoleLoader)  # noqa: S506 -- a safe loader
 
 
 @dataclasses.dataclass(frozen=True)
@@ -98,4 +91,4 @@ def _words(role: str) -> frozenset[str]:
             if name.endswith(".j2"):
                 with open(os.path.join(base, name), encoding="utf-8", errors="replace") as stream:
                     texts.append(stream.read())
-    return frozenset(remembered(role, texts, lambda: set(IDENTIFIER.findall("\n".join(texts)))))
+    return frozenset(IDENTIFIER.findall("\n".join(texts)))

@@ -18,8 +18,9 @@ import re
 import typing as t
 
 import yaml
-from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleError
+
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ansible_internals
 
 LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 Place = tuple[int, int]
@@ -41,11 +42,6 @@ class Document:
                 self.scalars[place_of(node)] = node
             elif isinstance(node, yaml.MappingNode):
                 self.values.update({place_of(key): value for key, value in node.value})
-
-
-def loader_of(templar: t.Any) -> t.Any:
-    """The run's own, which can open its vaults."""
-    return templar._engine._loader
 
 
 def place_of(node: yaml.Node) -> Place:
@@ -79,7 +75,7 @@ def document_of(loader: t.Any, path: str | None) -> Document | None:
 
 
 def node_at(loader: t.Any, tagged: t.Any, of_key: bool) -> yaml.Node | None:
-    origin = Origin.get_tag(tagged)
+    origin = ansible_internals.origin_of(tagged)
     document = document_of(loader, origin.path) if origin else None
     if not origin or not document:
         return None
@@ -148,7 +144,7 @@ def origin_of(variables: t.Mapping[str, t.Any], name: str) -> str | None:
             rest = rest.removeprefix(index[0])
         else:
             break
-        origin = Origin.get_tag(tagged) or Origin.get_tag(value)
+        origin = ansible_internals.origin_of(tagged) or ansible_internals.origin_of(value)
         if origin and origin.path and origin.line_num:
             found = shown_place(origin.path, origin.line_num)
     return found

@@ -14,7 +14,7 @@ from ansible import constants
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 from ansible.module_utils.parsing.convert_bool import boolean
 
-from .._base import delegates
+from .._base import ansible_internals, delegates
 from .._base.advice import for_this_user
 from .._base.dispatch import addressed
 from .._base.module_cache import LOST
@@ -107,9 +107,7 @@ def ssh_command(connection: t.Any) -> list[str]:
         return []
     if become.get_option("become_pass") if become else connection.get_option("remote_user") != "root":
         return []
-    connection.host = connection.get_option("host")
-    words = connection._build_command(connection.get_option("ssh_executable"), "ssh", connection.host)
-    return [os.fsdecode(word) for word in words]
+    return ansible_internals.login_command(connection)
 
 
 class InTask(Controller[TaskInventory]):
@@ -118,7 +116,8 @@ class InTask(Controller[TaskInventory]):
     def __init__(self, action: RolloutAction) -> None:
         inputs, hostvars = action.inputs, action.inputs.raw["hostvars"]
         groups = {name: list(hosts) for name, hosts in inputs.groups.items()}
-        inventory = TaskInventory(action._loader, hostvars, hostvars._variable_manager, groups, inputs.catalog)
+        manager = ansible_internals.variable_manager_of(hostvars)
+        inventory = TaskInventory(action._loader, hostvars, manager, groups, inputs.catalog)
         super().__init__(inventory, os.getppid())
         self.action = action
         # With --diff, Ansible has to run the modules.
@@ -126,7 +125,7 @@ class InTask(Controller[TaskInventory]):
 
     def variables(self, host: str) -> Values:
         task, hostvars = self.action._task, self.inventory.hostvars
-        known = hostvars._inventory.get_host(host)
+        known = ansible_internals.manager_of({"hostvars": hostvars}).get_host(host)
         return dict(self.inventory.variable_manager.get_vars(play=task.get_play(), host=known, task=task))
 
     def connect(self, host: str) -> Channel:

@@ -22,6 +22,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret, is_encrypted
 
 from ...module_utils._base.tree import TreeFile, read_file, write_file
+from .._base import ansible_internals
 from .._base.values import plain, yaml_quoted
 
 VAULT_FILE, SOPS_FILE = "group_vars/all/vault.yml", "group_vars/all/secrets.sops.yml"
@@ -117,7 +118,7 @@ class VaultFile:
         sample = content if whole else next(values, None)
         if sample is None:
             raise AnsibleError(f"{self.path} is not encrypted. Encrypt it with ansible-vault first.")
-        return t.cast(tuple[bytes, str, t.Any], self.loader._vault.decrypt_and_get_vault_id(sample))
+        return t.cast(tuple[bytes, str, t.Any], ansible_internals.vault_of(self.loader).decrypt_and_get_vault_id(sample))
 
     def password(self) -> bytes:
         return bytes(self.opened(read_file(self.path) or b"")[2].bytes)
@@ -128,7 +129,7 @@ class VaultFile:
         opened, label, secret = self.opened(content)
 
         def encrypt(text: str) -> bytes:
-            return bytes(self.loader._vault.encrypt(text, secret, label))
+            return bytes(ansible_internals.vault_of(self.loader).encrypt(text, secret, label))
 
         written = {}
         for name, value in changes.items():

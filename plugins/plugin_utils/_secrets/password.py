@@ -9,6 +9,7 @@ import typing as t
 
 from ansible.errors import AnsibleError
 
+from .._base import ansible_internals
 from .._catalog.sources import ROLES
 
 VARIABLE = "PLATFORM_VAULT_PASSWORD_FILE"
@@ -53,7 +54,7 @@ class Passwords:
 
     @classmethod
     def of_run(cls, loader: t.Any) -> t.Self:
-        known = [bytes(secret.bytes) for _label, secret in loader._vault.secrets or ()]
+        known = [bytes(secret.bytes) for _label, secret in ansible_internals.vault_of(loader).secrets or ()]
         of_lab = [content_of(os.path.join(folder, LAB_FILE)) for folder in (os.getcwd(), os.path.dirname(ROLES))]
         file = os.environ.get(VARIABLE, "")
         return cls(known, file, content_of(file), of_lab)

@@ -10,9 +10,7 @@ from __future__ import annotations
 import os
 import typing as t
 
-from ansible.plugins.vars import host_group_vars
-
-from .._base.inventory import manager_of
+from .._base import ansible_internals
 from . import run
 
 
@@ -25,13 +23,9 @@ def read_again(variables: t.Mapping[str, t.Any], loader: t.Any) -> None:
     written = run.recall("written")
     if not written:
         return
-    host_group_vars.FOUND.clear()
-    host_group_vars.NAK.clear()
-    for path in list(loader._FILE_CACHE):
-        if os.path.realpath(path) in written:
-            del loader._FILE_CACHE[path]
+    ansible_internals.forget_files(loader, written)
     # The collection keeps what it derives from the variables with these two objects.
-    for holder in (variables.get("hostvars"), manager_of(variables)):
+    for holder in (variables.get("hostvars"), ansible_internals.manager_of(variables)):
         kept = getattr(holder, "__dict__", {})
         for name in list(kept):
             if name.startswith("_platform_"):

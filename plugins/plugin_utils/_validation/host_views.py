@@ -25,6 +25,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
     follows_from,
 )
 
+from .._base import ansible_internals
+
 # Provided by a run itself, so that nothing can be said about them before it.
 LATER = ("ansible_facts", "rollout")
 ISSUED = ("platform_leaf_certificate", "platform_leaf_key")
@@ -54,11 +56,10 @@ class HostView:
 
 def registered_names(task_vars: t.Mapping[str, t.Any]) -> dict[str, set[str]]:
     """What earlier tasks of the run registered or set is not the inventory's. Nothing public tells the two apart."""
-    manager = getattr(task_vars["hostvars"], "_variable_manager", None)
-    volatile = getattr(manager, "_nonpersistent_fact_cache", None) or {}
+    volatile, included = ansible_internals.set_by_tasks(task_vars["hostvars"])
     found = {str(host): set(names) for host, names in volatile.items()}
     # A role that has run loads private variables by include_vars, as on the host that builds a first run's images.
-    for host, names in (getattr(manager, "_vars_cache", None) or {}).items():
+    for host, names in included.items():
         found.setdefault(str(host), set()).update(name for name in names if name.startswith("__"))
     return found
 

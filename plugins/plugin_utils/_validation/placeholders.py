@@ -6,9 +6,9 @@ from __future__ import annotations
 import typing as t
 
 from ansible import constants
-from ansible._internal._datatag._tags import Origin
 from ansible.utils.display import Display
 
+from .._base import ansible_internals
 from .._base.local_files import is_vaulted
 from .._base.written import origin_of
 from .findings import Findings
@@ -36,7 +36,7 @@ def is_secret_name(name: str) -> bool:
 
 
 def is_from_vault(value: str) -> bool:
-    origin = Origin.get_tag(value)
+    origin = ansible_internals.origin_of(value)
     return bool(origin and origin.path and is_vaulted(origin.path))
 
 
