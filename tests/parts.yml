@@ -207,7 +207,7 @@ matrix:
   lane: beside
   minutes: 14
   rare: true
-  paths: [requirements.txt, plugins/plugin_utils/_base/module_cache.py]
+  paths: [requirements.txt, plugins/plugin_utils/_base/ansible_internals.py]
 integration-rare:
   run: pytest -n 2 --dist=loadfile -m "rare and not servers" tests/integration
   lane: beside

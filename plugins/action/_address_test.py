@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible.plugins.action import ActionBase
+
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import new_address
 
 
-class ActionModule(CachedModuleAction):
+class ActionModule(ActionBase):
     """Runs the module of the same name on the edge hosts that are about to share a new virtual address."""
 
     TRANSFERS_FILES = False

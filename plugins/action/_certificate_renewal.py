@@ -12,10 +12,10 @@ import time
 import typing as t
 
 from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Series
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import read_file
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.certificates import (
     PRIVATE_KEY,
     CertificateError,
@@ -97,7 +97,7 @@ def earlier_certificate(path: str, passphrase: str) -> Values | None:
     return {"names": sorted(stated(certificate).names), "pem": f"{PRIVATE_KEY.sub(b'', pem).decode().strip()}\n{key}\n", "directory": directory}
 
 
-class ActionModule(CachedModuleAction):
+class ActionModule(ActionBase):
     """Asks the host which series lack successors, and signs only those."""
 
     def run(self, tmp: str | None = None, task_vars: Values | None = None) -> Values:

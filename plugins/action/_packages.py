@@ -6,10 +6,8 @@ import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 
-
-class ActionModule(CachedModuleAction):
+class ActionModule(ActionBase):
     """Ansible's module apt takes a second even if it has nothing to do, so it runs only for missing packages."""
 
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
@@ -29,4 +27,4 @@ class ActionModule(CachedModuleAction):
             "cache_valid_time": args.get("cache_valid_time", 86400),
             "lock_timeout": 120,
         }
-        return {**result, **ActionBase._execute_module(self, "ansible.builtin.apt", arguments, task_vars=task_vars)}
+        return {**result, **self._execute_module("ansible.builtin.apt", arguments, task_vars=task_vars)}

@@ -8,10 +8,10 @@ import time
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_clock
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import placeholders, root_login
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
@@ -23,7 +23,7 @@ OVERLOADED = "waiting for privilege escalation"
 WAIT_TIMEOUT = 60
 
 
-class ActionModule(CachedModuleAction):
+class ActionModule(ActionBase):
     """Runs the module of the same name, compares the clocks, and turns a host that does not answer into a finding."""
 
     TRANSFERS_FILES = False

@@ -10,10 +10,10 @@ import typing as t
 
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.dispatch import addressed
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.exchange import Exchange, Sealed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local, report_files
@@ -37,7 +37,7 @@ ARGUMENTS = {
 Result = dict[str, t.Any]
 
 
-class ActionModule(CachedModuleAction):
+class ActionModule(ActionBase):
     """Only fetch, store and report reach a host. A host that does not answer fails neither of the first two: the step that follows counts the answers."""
 
     TRANSFERS_FILES = False

@@ -10,11 +10,11 @@ import os
 import typing as t
 
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import digest_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import programs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import pack, read_extra, read_variable, render_tree, role_path
 
 # Part of each request, so that the module runs once for trees that it wrote before it registered certificates.
@@ -36,7 +36,7 @@ TREE = {
 }
 
 
-class ActionModule(CachedModuleAction):
+class ActionModule(ActionBase):
     """Renders the role's tree on the controller and hands it to the module of the same name in one execution."""
 
     TRANSFERS_FILES = False

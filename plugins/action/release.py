@@ -7,13 +7,14 @@ from __future__ import annotations
 import os
 import typing as t
 
+from ansible.plugins.action import ActionBase
+
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ansible_internals
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.module_cache import CachedModuleAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.release_files import mode_of, rendered
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import read_extra, read_variable, role_path, role_variables
 
 
-class ActionModule(CachedModuleAction):
+class ActionModule(ActionBase):
     """Renders templates/release and templates/live of the role and hands both to the module in one execution."""
 
     TRANSFERS_FILES = False

@@ -12,14 +12,15 @@ import typing as t
 from ansible import constants
 from ansible.errors import AnsibleConnectionFailure
 from ansible.module_utils.parsing.convert_bool import boolean
+from ansible.plugins.action import ActionBase
 
 from . import ansible_internals
-from .module_cache import LOST, CachedModuleAction
+from .module_cache import LOST
 
 Answer = dict[str, t.Any]
 
 
-class Delegate(CachedModuleAction):
+class Delegate(ActionBase):
     """As a task with `delegate_to`. A lost connection is an answer."""
 
     variables: dict[str, t.Any]

@@ -7,10 +7,11 @@ import os
 import typing as t
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.action import ActionBase
 from ansible.utils.display import Display
 
 from ...module_utils._base.inert import inert
-from .._base.module_cache import LOST, CachedModuleAction
+from .._base.module_cache import LOST
 from .._catalog.sources import COLLECTION, ROLES, role_variables
 from .._rollout.inventory.inputs import Inputs
 from .._rollout.steps import calls
@@ -34,7 +35,7 @@ class InertDisplay:
         return getattr(Display(), name)
 
 
-class RolloutAction(CachedModuleAction):
+class RolloutAction(ActionBase):
     """Each method `do_<name>` is one task. A lost connection is an answer, and never ends the play."""
 
     def run(self, tmp: str | None = None, task_vars: Result | None = None) -> Result:

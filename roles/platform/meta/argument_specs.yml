@@ -300,7 +300,7 @@ argument_specs:
       platform_module_cache:
         type: bool
         default: true
-        description: Whether each host keeps a copy of the collection's modules in C(~root/.ansible/novacorrente). With V(false) every task sends its module.
+        description: Whether rollouts run their modules from a copy on each host, in C(~root/.ansible/novacorrente). With V(false) each call sends its module.
       platform_job_timeout:
         type: int
         default: 1800
