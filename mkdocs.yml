@@ -68,6 +68,7 @@ nav:
       - reference/presets.md
       - reference/restores.md
       - reference/versions.md
+      - reference/public.md
       - design/rollouts.md
       - validation.md
       - reference/playbooks/README.md

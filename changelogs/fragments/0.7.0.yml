@@ -83,6 +83,19 @@ removed_features:
   - >-
     The module ``alert_mail``, the lookup ``fast_path``, and the filters ``app_leftovers``, ``option_problems`` and
     ``rollback_set``. ``ansible.posix`` is no longer installed with the collection.
+  - >-
+    Only the plugins in ``docs/reference/public.md`` keep their names. These others are private or gone, and no guide
+    used them: the modules ``address_test``, ``alert_silence``, ``alert_test``, ``app_command``, ``app_copy``,
+    ``ca_rotation``, ``certificate_renewal``, ``cleanup``, ``container_test``, ``converged``, ``desired_state``,
+    ``diagnostics``, ``edge_exclusions``, ``former_address``, ``host_*``, ``image_*``, ``journal``,
+    ``kubernetes_release``, ``lab_hosts``, ``leaf_certificates``, ``make_missing``, ``minio_drive``, ``packages``,
+    ``postgresql_image``, ``postgresql_upgrade``, ``preflight``, ``private_ca``, ``probe_program``, ``project``,
+    ``recovery_point``, ``registry_images``, ``release_images``, ``removal``, ``restore_run``, ``rollout_*``,
+    ``secret_rotation``, ``state``, ``state_copy``, ``status``, ``tls_issuer``, ``validate`` and ``vault_file``; the
+    callback ``executions``; all other filters and lookups; and the terms of ``hosts`` but ``registry``. Run the
+    playbook that does the task.
+  - >-
+    ansible-core 2.21.0 to 2.21.5, which mix up the facts of hosts. Install 2.21.6 or newer.
 security_fixes:
   - >-
     Builds could put ignored ``.env`` files, dumps and keys into images. Run ``corrente deploy --rebuild``.

@@ -43,8 +43,8 @@ class Deployment:
                 except Failure as error:
                     noted = run_result.read(path)
                     if not (names := noted.get("unconfirmed")):
-                        if noted.get("is_advised"):
-                            raise Failure(error.message.removesuffix(self.advice), "", error.status) from None
+                        if noted.get("is_advised") and error.advice == self.advice:
+                            raise Failure(error.cause, "", error.status) from None
                         raise
                     # Nothing was rolled out, so an edit is undone like one that validation refuses.
                     self.is_valid = False
@@ -161,7 +161,7 @@ def apply(
             entries.restore()
             if isinstance(error, Invalid):
                 raise Failure(error.report, undone, error.status) from None
-            if isinstance(error, Failure) and error.message.endswith(advice):
-                raise Failure(error.message.removesuffix(advice).rstrip(), undone, error.status) from None
+            if isinstance(error, Failure) and error.advice == advice:
+                raise Failure(error.cause, undone, error.status) from None
         raise
     click.echo(f"The change is in {file}. Commit it.")

@@ -18,7 +18,7 @@ class Failure(click.ClickException):
 
     def __init__(self, cause: str, advice: str = "", status: int = 1) -> None:
         super().__init__(inert(f"{cause}\n{advice}").rstrip())
-        self.status = status
+        self.cause, self.advice, self.status = cause, advice, status
 
 
 class LeftToDo(Failure):

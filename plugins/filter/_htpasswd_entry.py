@@ -8,6 +8,8 @@ The salt follows from the user and the password, so that a second run changes no
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _htpasswd_entry, short_description: Private, description: It may change.}"
+
 import ctypes
 import ctypes.util
 import hashlib

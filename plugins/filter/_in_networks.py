@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _in_networks, short_description: Private, description: It may change.}"
+
 import ipaddress
 import typing as t
 

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _pem_private_key, short_description: Private, description: It may change.}"
+
 import re
 import typing as t
 

@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _status_report, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.inert import inert

@@ -15,7 +15,7 @@ DOCUMENTATION:
     _input:
       description:
         - Names of tiers, in the order of the rollout. One without hosts is left out.
-        - Or entries of P(novacorrente.platform.catalog#lookup) by name. Applications need this form, as their groups have other names.
+        - Or the descriptors of tiers by name. Applications need this form, as their groups have other names.
       type: raw
       required: true
     groups:

@@ -52,7 +52,7 @@ DOCUMENTATION:
       type: bool
       default: false
     catalog:
-      description: The result of P(novacorrente.platform.catalog#lookup). By default the descriptors of the collection's own tiers are used.
+      description: The descriptors of the tiers by name. By default the descriptors of the collection's own tiers are used.
       type: dict
       version_added: 0.3.0
   seealso:

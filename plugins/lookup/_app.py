@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _app, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible.plugins.lookup import LookupBase

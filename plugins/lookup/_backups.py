@@ -8,6 +8,8 @@ Without a term it returns the tiers that have a backup driver. It needs the defa
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _backups, short_description: Private, description: It may change.}"
+
 import time
 import typing as t
 

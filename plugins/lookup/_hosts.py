@@ -8,6 +8,8 @@ Every playbook begins with it. There it checks the inventory's files, and correc
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _hosts, short_description: Private, description: It may change.}"
+
 import multiprocessing
 import typing as t
 

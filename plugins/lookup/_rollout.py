@@ -5,6 +5,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _rollout, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible.errors import AnsibleLookupError

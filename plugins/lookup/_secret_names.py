@@ -8,6 +8,8 @@ For an inventory without tiers it returns those of all tiers of the collection.
 
 from __future__ import annotations
 
+DOCUMENTATION = "{name: _secret_names, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible.plugins.lookup import LookupBase

@@ -9,6 +9,8 @@ It adds the address for a moment, and connects from it to another host. Run it o
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _address_test, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule

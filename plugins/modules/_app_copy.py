@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _app_copy, short_description: Private, description: It may change.}"
+
 import json
 import os
 import typing as t

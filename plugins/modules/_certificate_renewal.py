@@ -8,6 +8,8 @@ The controller signs the successors, and keeps the CA's key. A renewal that fail
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _certificate_renewal, short_description: Private, description: It may change.}"
+
 import base64
 import json
 import os

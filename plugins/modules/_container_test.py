@@ -9,6 +9,8 @@ It pulls no image, and passes if the container cannot be started.
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _container_test, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule

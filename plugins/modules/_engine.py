@@ -4,6 +4,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _engine, short_description: Private, description: It may change.}"
+
 import json
 import typing as t
 

@@ -9,6 +9,8 @@ The filter _audit_report evaluates the result. Lynis also refreshes the package 
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _host_audit, short_description: Private, description: It may change.}"
+
 import concurrent.futures
 import json
 import os

@@ -10,6 +10,8 @@ are from 40000 to 49999, since processes in containers often have the usual ones
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _host_people, short_description: Private, description: It may change.}"
+
 import grp
 import os
 import pathlib

@@ -10,6 +10,8 @@ engine's packages are held at their version, except during this upgrade.
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _host_work, short_description: Private, description: It may change.}"
+
 import glob
 import os
 import shutil

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _image_update, short_description: Private, description: It may change.}"
+
 import pathlib
 import time
 

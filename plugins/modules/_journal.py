@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _journal, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule

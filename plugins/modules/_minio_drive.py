@@ -9,6 +9,8 @@ With `cluster` it checks instead that this host's drives have room for their par
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _minio_drive, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _postgresql_image, short_description: Private, description: It may change.}"
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ..module_utils._postgresql import image

@@ -9,6 +9,8 @@ The image must have both versions. If it is killed during the switch, the member
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _postgresql_upgrade, short_description: Private, description: It may change.}"
+
 import os
 import signal
 

@@ -9,6 +9,8 @@ It never fails. A port that one of the platform's containers holds does not coun
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _preflight, short_description: Private, description: It may change.}"
+
 import contextlib
 import glob
 import os

@@ -9,6 +9,8 @@ skopeo gets the credentials in a private file, never in its arguments.
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _registry_images, short_description: Private, description: It may change.}"
+
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.masking import MaskingModule

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _release_images, short_description: Private, description: It may change.}"
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.listed_images import images_below

@@ -9,6 +9,8 @@ Docker, other containers, the accounts and the settings of SSH stay.
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _removal, short_description: Private, description: It may change.}"
+
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeError

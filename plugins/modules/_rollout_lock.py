@@ -10,6 +10,8 @@ without heartbeats after `lease` seconds. A dead holder's lock is taken over, an
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _rollout_lock, short_description: Private, description: It may change.}"
+
 import contextlib
 import json
 import os

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _status, short_description: Private, description: It may change.}"
+
 import dataclasses
 import datetime
 import glob

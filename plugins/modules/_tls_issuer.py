@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+DOCUMENTATION = "{module: _tls_issuer, short_description: Private, description: It may change.}"
+
 import socket
 import ssl
 import typing as t

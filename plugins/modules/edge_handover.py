@@ -17,7 +17,7 @@ description:
     are told to hand such packets on to the old holder for a while, so that he can end what he has begun.
   - Then V(left) stops keepalived on the old holder, waits until the address answers elsewhere and clients have left, and stops nginx and HAProxy, which
     end what they have.
-    The containers are started again by the next release, or by M(novacorrente.platform.journal) with O(novacorrente.platform.journal#module:state=repaired).
+    The containers are started again by the next release, or by the playbook C(repair).
   - Behind an external load balancer, V(drained) waits until another host has been healthy for long enough, stops the container that answers the
     health URL, and then goes on like V(left).
 extends_documentation_fragment:
@@ -85,8 +85,6 @@ options:
       - For V(expected) the seconds for which packets are handed on. The rule is without effect afterwards, whatever becomes of the rollout.
     type: int
     default: 10
-seealso:
-  - module: novacorrente.platform.journal
 """
 
 EXAMPLES = r"""

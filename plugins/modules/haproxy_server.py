@@ -14,7 +14,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - Runs on a host of the edge and talks to HAProxy's runtime API. A drained server gets no new requests, and those it has may end.
-  - A drain survives a reload and a restart of HAProxy. It is in the host's journal until it is undone, so that M(novacorrente.platform.journal)
+  - A drain survives a reload and a restart of HAProxy. It is in the host's journal until it is undone, so that the playbook C(repair)
     can undo it when the run that made it is dead.
   - Where HAProxy does not run, nothing is sent to anybody, and there is nothing to drain.
 extends_documentation_fragment:
@@ -66,8 +66,6 @@ options:
 notes:
   - M(community.general.haproxy) needs netcat, takes one server an execution, cannot tell how many sessions are left, and its drains end with a
     restart of HAProxy.
-seealso:
-  - module: novacorrente.platform.journal
 """
 
 EXAMPLES = r"""

@@ -15,8 +15,6 @@ import pytest
 from ansible.module_utils.testing import patch_module_args
 from authority import Authority
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.dispatch import addressed
-
 
 @pytest.fixture(scope="session")
 def authority(tmp_path_factory: pytest.TempPathFactory) -> Authority:
@@ -32,6 +30,9 @@ def stranger(tmp_path_factory: pytest.TempPathFactory) -> Authority:
 @pytest.fixture
 def run_module() -> t.Callable[..., dict[str, t.Any]]:
     """Runs a module of the collection with parameters, and returns the JSON that it prints, ``rc`` added."""
+
+    # This file is loaded before the collection can be.
+    from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.dispatch import addressed
 
     def run(name: str, **params: t.Any) -> dict[str, t.Any]:
         own = {key: params.pop(key) for key in list(params) if key.startswith("_ansible")}

@@ -22,11 +22,6 @@ def test_staging_differs_from_prod_in_its_name_and_its_router():
         assert settings == ["edge_virtual_router_id", "platform_name"]
 
 
-@pytest.mark.parametrize("path", ["pipeline/sources.example.yml", "api/Dockerfile", "api/common", "frontend"])
-def test_the_old_paths_lead_to_the_source(path):
-    assert (REPOSITORY / "inventories/prod/../../apps" / path).samefile(REPOSITORY / "examples/pipeline/source" / path)
-
-
 @pytest.mark.parametrize(
     ("stored", "codes"),
     [

@@ -20,7 +20,7 @@ NAMED = re.compile(rf"""^(novacorrente\.platform\.)?({NAMES})$|['"]({NAMES})['"]
 # Playbooks whose subject is one tier, or the data of certain tiers.
 SPECIAL = re.compile(r"(contract|minio_.*|mongodb_.*|neo4j_.*|postgresql_.*|run_pipeline|restore.*|backup|disaster_recovery|waf_exclusions|lab)\.yml")
 YAML = sorted([*(REPOSITORY / "playbooks").rglob("*.yml"), *(REPOSITORY / "roles/rollout").rglob("*.yml")])
-PLUGINS = ("plugin_utils/_rollout/*", "lookup/rollout", "filter/roll*", "filter/status_report", "filter/observers", "action/release", "callback/progress")
+PLUGINS = ("plugin_utils/_rollout/*", "lookup/_rollout", "filter/roll*", "filter/_status_report", "filter/_observers", "action/release", "callback/progress")
 
 
 def texts(value):

@@ -16,5 +16,5 @@ class Loop(asyncio.SelectorEventLoop):
     async def sock_connect(self, sock: socket.socket, address: t.Any) -> None:
         if sock.family == socket.AF_INET:
             # A login would keep all other tasks waiting.
-            address = tunnel.target(*address, checks=False)
+            address = tunnel.target(address[0], address[1], checks=False)
         await super().sock_connect(sock, address)

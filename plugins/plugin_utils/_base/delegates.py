@@ -62,7 +62,8 @@ def connection_of(action: t.Any, variables: t.Mapping[str, t.Any], context: t.An
     # The passwords that were typed, or that AWX has given.
     keys.update({key: getattr(context, key) for key in ("password", "become_pass") if getattr(context, key)})
     for kind, plugin in plugins.items():
-        names = [name for name in constants.config.get_plugin_vars(kind, ansible_internals.name_of(plugin)) if name in variables]
+        known = constants.config.get_plugin_vars(kind, ansible_internals.name_of(plugin))
+        names = [name for name in known if name in variables]
         plugin.set_options(task_keys=keys, var_options={name: templar.template(variables[name]) for name in names})
     return connection
 

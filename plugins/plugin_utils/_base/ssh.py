@@ -22,13 +22,13 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 
 def setting(name: str, variables: t.Mapping[str, t.Any]) -> t.Any:
     """An option of the connection plugin ssh: from a host's variables, the command line, the environment or ansible.cfg."""
-    plugin = loader.connection_loader.get("ssh", class_only=True)
-    named = C.config.get_configuration_definitions("connection", ansible_internals.name_of(plugin))[name].get("vars", ())
+    plugin = ansible_internals.name_of(loader.connection_loader.get("ssh", class_only=True))
+    named = C.config.get_configuration_definitions("connection", plugin)[name].get("vars", ())
     given = {row["name"]: variables[row["name"]] for row in named if row["name"] in variables}
     # Ansible hands -u to a connection as a keyword of the task.
     user = context.CLIARGS.get("remote_user")
     sources = {"variables": given, "keys": {"remote_user": user} if user else {}}
-    return C.config.get_config_value(name, plugin_type="connection", plugin_name=ansible_internals.name_of(plugin), **sources)
+    return C.config.get_config_value(name, plugin_type="connection", plugin_name=plugin, **sources)
 
 
 def command(variables: t.Mapping[str, t.Any]) -> list[str]:

@@ -18,6 +18,7 @@ from .._awx import revisions
 from .._base import failed_commands, run_result
 from .._base.values import plain
 from .._monitoring import notifications, silences
+from .._rollout.calls import kinds
 from .._rollout.calls.answers import LockAnswer
 from .._rollout.calls.requests import Calls, Planned, Progress
 from .._rollout.calls.scheduler import Branch, Due, advance
@@ -110,15 +111,14 @@ class Driver:
         self.engine.warnings.clear()
 
     def abort(self) -> None:
-        is_taking = any(call.module == "_rollout_lock" for _branch, call in self.waiting.values())
-        if self.site.run.dry or not (is_taking or "run" in self.site.run.record.rollout):
+        is_taking = any(isinstance(call, (kinds.TakeLock, kinds.UpdateLock)) for _branch, call in self.waiting.values())
+        if self.site.run.dry or not (is_taking or self.site.run.has_lock):
             return
         # The terminal may be gone.
         with contextlib.suppress(OSError):
             self.display.interrupted()
         for future, (_branch, call) in self.waiting.items():
-            is_taking = call.module == "_rollout_lock" and call.arguments["state"] == "taken"
-            if is_taking and (taken := LockAnswer(future.result())).held:
+            if isinstance(call, kinds.TakeLock) and (taken := LockAnswer(future.result())).held:
                 self.engine.note_lock(taken)
             elif call.module and not call.module.endswith("_gate") and call.module not in LEFT_RUNNING:
                 # A drain that is on its way must not arrive after the repair.
@@ -165,57 +165,59 @@ class Driver:
         return time.time()
 
     def prepare(self, call: Call) -> Work:
-        arguments = plain(call.arguments)
-        match call.module:
-            case "clock":
-                return functools.partial(self.read_clock, arguments.get("wait", 0))
-            case "say":
-                return lambda: {"shown" if arguments.get("plain") else "said": arguments["lines"]}
-            case "checkout":
+        """Returns the work of a call. What needs the inventory is done here, in the main thread."""
+        site = self.site
+        match call:
+            case kinds.Clock():
+                return functools.partial(self.read_clock, call.wait)
+            case kinds.Say():
+                return done({"shown" if call.plain else "said": plain(call.lines)})
+            case kinds.AdmitCheckout():
                 if objection := self.objection():
                     return done({"refusal": objection})
-                return functools.partial(revisions.admission(self.site.context()), arguments["deployed"])
-            case "_probe_program":
-                return self.for_probe(arguments["do"], bool(arguments.get("hosts_change")))
-            case "report":
+                return functools.partial(revisions.admission(site.context()), plain(call.deployed))
+            case kinds.Probe():
+                return self.for_probe(call.do, call.hosts_change)
+            case kinds.Publish():
                 self.show_warnings()
-                return awaiting([] if self.site.checks else records.publish(self.site, self.engine.report, self.notify))
-            case "converged":
-                self.display.answered(records.record_stores(self.site))
-                return awaiting(records.record_converged(self.site))
-            case "recipes":
-                return recipes.renewal(self.site)
-            case "alert_silence" if self.site.checks:
+                return awaiting([] if site.checks else records.publish(site, self.engine.report, self.notify))
+            case kinds.RecordConverged():
+                self.display.answered(records.record_stores(site))
+                return awaiting(records.record_converged(site))
+            case kinds.RenewRecipes():
+                return recipes.renewal(site)
+            case kinds.Silence() if site.checks:
                 return dict
-            case "alert_silence":
-                return functools.partial(silences.ask, {**arguments, **plain(silences.login_of(self.variables))})
-            case "_rollout_lock" if arguments["state"] == "taken":
-                return self.for_taking_lock(call.host, arguments["lock_hosts"], call.dry or self.site.checks)
-            case "_rollout_lock":
-                held = lock.on_hosts(self.site.controller, arguments.pop("lock_hosts"), self.site.checks)
+            case kinds.Silence():
+                return functools.partial(silences.ask, plain({**call.arguments, **silences.login_of(self.variables)}))
+            case kinds.TakeLock():
+                return self.for_taking_lock(call.host, plain(call.lock_hosts), call.dry or site.checks)
+            case kinds.UpdateLock():
+                arguments = plain(call.arguments)
+                held = lock.on_hosts(site.controller, arguments.pop("lock_hosts"), site.checks)
                 return functools.partial(held.call, arguments)
         if call.host or call.command:
-            return self.for_host(call, arguments)
-        return done(self.on_controller(call.module, arguments))
+            return self.for_host(call, plain(call.arguments))
+        return done(self.on_controller(call))
 
-    def on_controller(self, name: str, arguments: Answer) -> Values:
+    def on_controller(self, call: Call) -> Values:
         """Answers the calls that need the inventory, and that the engine makes one at a time."""
         site = self.site
-        match name:
-            case "load_authority":
-                return authority.load(site, **arguments)
-            case "save_authority":
+        match call:
+            case kinds.LoadAuthority():
+                return authority.load(site, validates=call.validates, asks=call.asks)
+            case kinds.SaveAuthority():
                 return authority.save(site)
-            case "inspect":
+            case kinds.Inspect():
                 self.display.show_status("Checking the inventory and the hosts")
-                return inspection.inspect(site, **arguments)
-            case "findings":
+                return inspection.inspect(site, call.online)
+            case kinds.ShowFindings():
                 return self.show_findings(inspection.evaluate(site))
-            case "push":
+            case kinds.PushImages():
                 return transfer.push(site, self.display.show_status)
-            case "escrow":
-                return Escrow(site, self.engine.everybody).update(arguments["records"])
-        raise ValueError(f"No driver answers the call {name}.")
+            case kinds.UpdateEscrow():
+                return Escrow(site, self.engine.everybody).update(call.records)
+        raise ValueError(f"No driver answers the call {call.module}.")
 
     def show_findings(self, validation: Validation) -> Values:
         """Leaves errors to the caller, which has them in `site.validated`."""
@@ -246,7 +248,7 @@ class Driver:
             return lambda: with_cause(call, session.command(call.command, call.given))
         is_secret = call.secret and site.context().flag("platform_secure_logging", True)
         ask = functools.partial(session.module, call.module, arguments, call.dry or site.checks, is_secret)
-        if call.module == "diagnostics":
+        if isinstance(call, kinds.Diagnose):
             directory = site.of_run().variables["rollout_reports"]
             return lambda: dict(save_diagnostics(ask(), directory, call, call.host))
         return ask

@@ -7,6 +7,7 @@ import contextlib
 import typing as t
 
 from .._base.values import plain
+from .._rollout.calls import kinds
 from .._rollout.run import record
 from .._rollout.steps.calls import Call
 from .action import RolloutAction
@@ -28,10 +29,10 @@ class TaskDriver(Driver):
         self.diffs: list[object] = []
 
     def prepare(self, call: Call) -> Work:
-        if call.module == "_kubernetes_release":
+        if isinstance(call, kinds.ClusterRelease):
             variables = self.site.variables(call.host, "platform", "rollout")
             return done(self.controller.run_action(call.module, call.arguments, call.host, variables))
-        if call.module == "report":
+        if isinstance(call, kinds.Publish):
             show_report(self)
         work = super().prepare(call)
         if call.secret and self.site.context().flag("platform_secure_logging", True):

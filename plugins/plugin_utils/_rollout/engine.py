@@ -145,13 +145,13 @@ class Engine:
     def end_if_failed(self) -> Calls[None]:
         """Releases the lock of a run that has failed before it has changed a member. Nobody is notified."""
         if not self.run.succeeded():
-            if "run" in self.run.record.rollout:
+            if self.run.has_lock:
                 yield from self.unlock(**aftermath.for_lock_host(self.run))
             self.end()
 
     def abort(self) -> Calls[None]:
         """Undoes the temporary changes after an interruption, and releases the lock."""
-        if "run" not in self.run.record.rollout:
+        if not self.run.has_lock:
             return
         # Without the lock, what is drained belongs to another rollout.
         if (yield from ask(calls.lock(self.run, "renewed"))).held:
@@ -274,7 +274,7 @@ class Engine:
         due = [tier for tier in self.tiers if tier not in record.unchanged.tiers]
         by_role = [tier for tier in due if self.needs_role(tier, survey)]
         # Staging forgets what a member would roll back to, and another rollout may need that by now.
-        if due and record.place.has_handed and "run" in record.rollout and not self.run.dry:
+        if due and record.place.has_handed and self.run.has_lock and not self.run.dry:
             lock = yield from ask(calls.lock(self.run, "renewed"))
             if not lock.held and not lock.lost:
                 self.end(lock.message)
@@ -421,7 +421,7 @@ class Engine:
     def announce(self) -> Calls[None]:
         """Writes the record of what should run, before the first change."""
         run = self.run
-        if run.dry or "run" not in run.record.rollout:
+        if run.dry or not run.has_lock:
             return
         if not run.apart:
             run.record.checked = [tier for tier in self.tiers if tier not in run.record.unchanged.alone]
@@ -431,7 +431,7 @@ class Engine:
             yield from self.reconciler.announce(points.attempting(run), **notes)
 
     def move_singletons(self) -> Calls[t.Sequence[Turns]]:
-        if "run" not in self.run.record.rollout:
+        if not self.run.has_lock:
             return []
         return (yield from singletons.move(self.reconciler, self.tiers))
 

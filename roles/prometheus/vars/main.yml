@@ -22,7 +22,8 @@ __prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is fi
 __prometheus_edge_name: "{{ '' if __prometheus_edge_is_public else __platform_edge_name }}"
 __prometheus_edges: "{{ __platform_catalog.values() | selectattr('kind', 'eq', 'edge') | map(attribute='hosts') | flatten }}"
 __prometheus_routing: >-
-  {{ __platform_catalog | novacorrente.platform._alert_routing(channels=__prometheus_channels, oncall=__prometheus_oncall, heartbeat=prometheus_heartbeat_url) }}
+  {{ __platform_catalog | novacorrente.platform._alert_routing(
+       channels=__prometheus_channels, oncall=__prometheus_oncall, heartbeat=prometheus_heartbeat_url) }}
 # No channel of the inventory can have this name.
 __prometheus_channels: "{{ [__prometheus_plain_channel] + prometheus_channels }}"
 __prometheus_plain_channel:

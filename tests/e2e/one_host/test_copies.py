@@ -98,5 +98,7 @@ def test_a_release_test_reaches_neither_production_nor_its_secrets(notes):
     notes.commit(more=ISOLATED.format(address=notes.site.address, password=MAIL_PASSWORD))
     with visitors.traffic(notes.read, 2) as reads:
         shown = notes.said("test-release", "web")
+    # That migration is made to fail in production, and the following tests deploy.
+    notes.commit()
     reads.assert_none_failed("a release test")
     assert "succeeded" in shown and (notes.lost(), notes.containers()) == (set(), before)

@@ -43,6 +43,7 @@ def assert_visitors_go_on(token):
         support.wait_for("more writes", lambda: clients.written > 10 or bool(clients.failures), 60)
     assert (clients.failures, clients.lost()) == ([], [])
     support.wait_for("the newest link", lambda: has_link(token, clients, clients.written - 1), 20)
+    assert [number for number in range(1, clients.written) if not has_link(token, clients, number)] == []
 
 
 def test_a_release_that_a_host_has_missed_is_rolled_back_with_its_data_and_that_is_undone():

@@ -23,7 +23,7 @@ print(json.dumps({"rebooted": True, "controller": given.get("controller"), "due"
 
 def test_a_reboot_that_does_not_help_is_told_and_not_repeated(tmp_path: pathlib.Path) -> None:
     text = (REPOSITORY / "roles/host/tasks/maintain.yml").read_text(encoding="utf-8")
-    text = re.sub(r"(novacorrente\.platform\.host_work|ansible\.builtin\.reboot):", "called:", text)
+    text = re.sub(r"(novacorrente\.platform\._host_work|ansible\.builtin\.reboot):", "called:", text)
     hosts = {name: {**HERE, "platform_root": f"/{name}"} for name in ("one", "two")}
     variables = {"host_maintain_packages": "none", "host_maintain_reboot": "if_needed", "host_reboot_seconds": 1}
     tasks = [
@@ -50,7 +50,7 @@ def test_where_a_host_cannot_tell_what_it_waits_for_nothing_is_begun_and_the_run
     conduct = {"novacorrente.platform._rollout_run": advance, "run_once": True}
     maintain = {"hosts": "all", "gather_facts": False, "vars": see["vars"], "tasks": [conduct]}
     told = {"msg": "<{{ lookup(asked, 'problems') | sort }}> {{ lookup(asked, 'handed') | length }} turns"}
-    end = {"hosts": "all", "gather_facts": False, "vars": {"asked": "novacorrente.platform.rollout"}, "tasks": [{"ansible.builtin.debug": told}]}
+    end = {"hosts": "all", "gather_facts": False, "vars": {"asked": "novacorrente.platform._rollout"}, "tasks": [{"ansible.builtin.debug": told}]}
     hosts = {"data1": HERE, "data2": NOWHERE, "data3": {**HERE, "host_due": {"due": {"reboot": ["a new kernel"]}}}}
     files = {
         "library/called.py": '#!/usr/bin/python3\n# WANT_JSON\nprint(\'{"failed": true, "msg": "apt-get update ended with 100"}\')\n',

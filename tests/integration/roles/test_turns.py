@@ -53,7 +53,7 @@ def collection_with_stand_ins(folder):
         shutil.copytree(REPOSITORY / name, copy / name)
     for name in ("release", "_rollout_lock"):
         write_files(copy, {f"plugins/modules/{name}.py": MODULE, f"plugins/action/{name}.py": PLAIN_ACTION})
-    diagnostics = MODULE.replace("given.setdefault(", 'given = {**json.loads(given["arguments"]), "hook": "diagnose"}\ngiven.setdefault(')
+    diagnostics = MODULE.replace("given.setdefault(", 'given = {**given, **json.loads(given["arguments"]), "hook": "diagnose"}\ngiven.setdefault(')
     hook = copy / "roles/rollout/tasks/hook.yml"
     hook.write_text(hook.read_text().replace("group/novacorrente.platform.gates", "gate"))
     write_files(copy, {"plugins/modules/_engine.py": diagnostics, "roles/host/tasks/maintain.yml": MAINTAIN})

@@ -17,7 +17,7 @@ from cryptography.hazmat.primitives.asymmetric import ed25519
 from plays import REPOSITORY
 
 from ansible_collections.novacorrente.platform.plugins.doc_fragments.gate import ModuleDocFragment
-from ansible_collections.novacorrente.platform.plugins.filter.core import awx_objects
+from ansible_collections.novacorrente.platform.plugins.filter._for_roles import awx_objects
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._awx.objects import HIDDEN, notification_differs, survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.options import Options
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import playbook_options

@@ -34,7 +34,7 @@ def refused(variables):
 @pytest.mark.parametrize("template", SURVEYS)
 def test_a_playbook_accepts_the_answers_of_its_survey(template, answers):
     given = answered(template, answers(template))
-    variables = received(unsafe(given))
+    variables = received(unsafe({**given, "awx_job_id": "7"}))
     assert refused(variables) == []
     for name, answer in given.items():
         assert variables.get(name, "") == {"true": True, "false": False}.get(answer, answer), name
@@ -88,3 +88,7 @@ def test_every_playbook_begins_by_normalizing_all_its_options():
         while "import_playbook" in (play := read_yaml(str(first))[0]):
             first = first.parent / play["import_playbook"]
         assert play["hosts"].startswith("{{ lookup('novacorrente.platform._hosts'"), path
+
+
+def test_an_empty_tier_from_a_shell_is_refused():
+    assert refused(received('{"tier": ""}')) == ["tier is empty; it has to be one of web."]

@@ -141,8 +141,21 @@ class Inputs(Variables):
         batches = self.flag("rollout_parallel", True) and bool(self.variables.get("platform_canary_requests"))
 
         def planned(*refused: str) -> Plan:
-            given = (self.tiers, everything, gates, zones, leaders, policy)
-            return plan.plan(*given, run.dry, run.apart, outages, run.record.tests, refused, failed, batches)
+            return plan.plan(
+                self.tiers,
+                everything,
+                gates,
+                zones=zones,
+                leaders=leaders,
+                policy=policy,
+                dry=run.dry,
+                apart=run.apart,
+                outages=outages,
+                tests=run.record.tests,
+                objections=refused,
+                failed=failed,
+                batches=batches,
+            )
 
         found = planned()
         refused = [*objections, *self.deployed.refusals(found)]

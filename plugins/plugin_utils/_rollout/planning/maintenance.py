@@ -63,7 +63,7 @@ def host_steps(entries: t.Sequence[Entry]) -> list[steps.Step]:
         before += hook(steps.Gate, entry, "gate before", phase=BEFORE)
         undrain += host_hook(entry, step(steps.Undrain, entry, "undrain", hurried=True))
         timed = entry["gate"]["start_time"] or entry["gate"]["not_before"]
-        after += hook(steps.Gate, entry, "gate after", phase=AFTER, since="reboot" if timed else "")
+        after += hook(steps.Gate, entry, "gate after", awaits="health", phase=AFTER, since="reboot" if timed else "")
     quiet = [steps.Silence(state="made", seconds=3600), *backups("held", entries)]
     # The undrain precedes the gates, as a drain may have stopped what has to answer.
     return [steps.Lock(), *early, *quiet, *before, *drain, steps.Work(step="work"), *undrain, *after]

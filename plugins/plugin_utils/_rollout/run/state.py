@@ -137,6 +137,11 @@ class Run:
     def answering(self, tier: str) -> list[str]:
         return [host for host, member in self.plan["tiers"][tier]["members"].items() if member["state"] not in (SILENT, OUTSIDE)]
 
+    @property
+    def has_lock(self) -> bool:
+        """Tells whether the run has taken the platform's lock. A dry run that goes on without it counts."""
+        return "run" in self.record.rollout
+
     def is_limited(self, tier: str) -> bool:
         """Tells whether members of the tier stay as they are, because of --limit or because their host is off."""
         return any(member["state"] == OUTSIDE for member in self.plan["tiers"][tier]["members"].values())

@@ -178,16 +178,16 @@ def question(at: HostStep, context: Context) -> Question:
 
 def timing(step: steps.Asking, settings: Settings) -> Question:
     # After a reload nothing has started that could crash later.
-    if step.step == "first answer" or (step.step == "gate after" and step.reloads):
+    if step.awaits == "answer" or (step.awaits == "health" and step.reloads):
         return {"min_healthy_time": 0}
     # Visitors wait for a member that was held. The run's last check reports one that crashes afterwards.
-    if step.step == "gate restarted" and step.once:
+    if step.awaits == "restart" and step.once:
         return {"min_healthy_time": 0, "successes": 3, "interval": min(float(settings["rollout_gate_interval"]), 0.25)}
-    if step.step == "gate restarted":
+    if step.awaits == "restart":
         return {"min_healthy_time": RESTARTED_SECONDS}
-    if step.step == "gate after" or step.lasting or isinstance(step, steps.LocalCanary) and not step.hook:
+    if step.awaits == "health" or step.lasting or isinstance(step, steps.LocalCanary) and not step.hook:
         return {"min_healthy_time": float(settings["rollout_gate_healthy_time"])}
-    if step.step == "canary":
+    if steps.is_canary(step):
         seconds = settings["platform_canary_seconds"]
         deadline = max(int(settings["platform_canary_patience"]), int(seconds) + 1)
         return {"min_healthy_time": seconds, "healthy_deadline": deadline, "required": True}
@@ -200,10 +200,10 @@ def by_evidence(step: steps.Asking, run: Run, settings: Settings) -> Question:
     if entry["remote"] or not (entry["role"] == ROLE or steps.Gate.name in entry["calls"]):
         return {}
     # New members have only the final gate, whose polls have to span a crash.
-    if step.step == "gate restarted" or (step.phase == FINAL and (not planned or planned["new"])):
+    if step.awaits == "restart" or (step.phase == FINAL and (not planned or planned["new"])):
         return {}
     found = Question(interval=settings["__platform_quick_interval"])
-    if step.reloads or not (step.step == "gate after" or step.lasting):
+    if step.reloads or not (step.awaits == "health" or step.lasting):
         return found
     if step.brief:
         found["min_healthy_time"] = 0 if entry["role"] == ROLE and entry["ports"] else NOTICE_SECONDS

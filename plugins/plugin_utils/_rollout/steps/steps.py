@@ -80,6 +80,8 @@ class Asking(Step):
     phase: str = ""
     since: str = ""
     version: str = ""
+    # What it waits for: a new release's first answer or its lasting health, or a known release after a restart.
+    awaits: t.Literal["", "answer", "health", "restart"] = ""
     # One healthy answer is enough.
     once: bool = False
     # A gate before a member's turn has to pass for as long as a gate after it.
@@ -118,7 +120,7 @@ class LocalCanary(Gate):
 
 
 class Pages(Step):
-    """Compares an application's pages with those of its old release. The module _app_pages explains the states."""
+    """Compares an application's pages with those of its old release. The function app_pages explains the states."""
 
     name = "compare pages"
     activity = "comparing its pages with those of the old release"
@@ -284,6 +286,11 @@ class Report(Step):
 class End(Report):
     name = "record the outcome"
     outcome: Outcome | t.Literal[""] = ""
+
+
+def is_canary(step: Step) -> bool:
+    """Tells whether a step watches how a new release serves its visitors."""
+    return isinstance(step, (Canary, LocalCanary)) or (isinstance(step, Pages) and step.state == "watched")
 
 
 def is_beside(step: Step) -> bool:

@@ -13,7 +13,7 @@ import typing as t
 
 from ..._catalog.sources import COLLECTION
 from ..model import CLUSTER, START, Entry, Turn
-from ..steps.steps import Step
+from ..steps.steps import Step, is_canary
 
 # Turns that are taken at the same time, except that those of one tier follow each other.
 Turns = list[Turn]
@@ -61,7 +61,7 @@ def started_together(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turns]:
 
 def may_share(turn: Turn) -> bool:
     """Tells whether the old release keeps serving in the turn. A canary is alone, so that a bad one never waits."""
-    return turn.replaces and all(step.step != "canary" for step in turn.steps)
+    return turn.replaces and not any(map(is_canary, turn.steps))
 
 
 def anonymous(steps: t.Iterable[Step]) -> list[Step]:

@@ -86,9 +86,10 @@ def member_steps(
     reloads = staged["state"] == RELOAD
     after = After(phase=AFTER, since="switch" if entry["gate"]["not_before"] else "", reloads=reloads)
     lock, start = steps.Lock(), switch(entry, way, "switch")
-    gate = hook(steps.Gate, entry, "gate after", **after) if not reloads or entry["update"]["check_reload"] else []
+    is_checked = not reloads or entry["update"]["check_reload"]
+    gate = hook(steps.Gate, entry, "gate after", awaits="health", **after) if is_checked else []
     drain, undrain = hook(steps.Drain, entry, "drain", **after), hook(steps.Undrain, entry, "undrain")
-    first_answer = hook(steps.Gate, entry, "first answer", **after, once=True)
+    first_answer = hook(steps.Gate, entry, "first answer", awaits="answer", **after, once=True)
     sample: list[Step] = [step(steps.Pages, entry, state="sampled")] if compares else []
     replay = [*first_answer, step(steps.Pages, entry, "replay", state="replayed")] if compares else []
     # Without the old release beside it, visitors' answers are compared with those that they got before.
@@ -133,7 +134,7 @@ def member_steps(
         return [lock, *starting, *first_answer, *drain, *gate, retire(entry), *undrain]
 
     # Start first. The canary is watched while the old release can still take over.
-    smoke_test = hook(steps.SmokeTest, entry, "gate after", **after) if way == FORWARD else []
+    smoke_test = hook(steps.SmokeTest, entry, "gate after", awaits="health", **after) if way == FORWARD else []
     if way == FORWARD and "smoke_test" in entry["hooks"]:
         smoke_test = [step(steps.SmokeTest, entry, "gate after", hook="smoke_test" if entry["remote"] else "")]
     watching = [*drain, *watch, *history]

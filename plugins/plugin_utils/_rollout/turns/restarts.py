@@ -101,7 +101,7 @@ def on_hosts(entry: Entry, operation: Operation, hosts: t.Sequence[str]) -> list
     # A job has only its timer, and remembers nothing.
     restarts = operation.replaced and steps.Restored.name in entry["hooks"]
     switch = release.step(steps.Switch, entry, "switch", recorded=True, restarts=restarts)
-    gate = release.hook(steps.Gate, entry, "gate restarted", phase=AFTER, once=not is_serving)
+    gate = release.hook(steps.Gate, entry, "gate restarted", awaits="restart", phase=AFTER, once=not is_serving)
     # A killed rollout may have left containers in the other slot.
     taken = [switch, *gate, release.retire(entry)]
     groups = [[host] for host in hosts] if is_serving else [hosts]

@@ -91,7 +91,7 @@ def with_gate_times(taken: t.Sequence[Step], lasting: bool, brief: bool) -> list
     for step in taken:
         if lasting and isinstance(step, steps.Gate) and step.phase == BEFORE and not step.reloads:
             found.append(dataclasses.replace(step, lasting=True))
-        elif brief and isinstance(step, steps.Gate) and step.step == "gate after":
+        elif brief and isinstance(step, steps.Gate) and step.awaits == "health":
             found.append(dataclasses.replace(step, brief=True))
         else:
             found.append(step)

@@ -73,6 +73,7 @@ global
 defaults
     mode http
     timeout connect 1s
+    timeout check 5s
     timeout client 9s
     timeout server 9s
     load-server-state-from-file global

@@ -89,14 +89,15 @@ def test_a_user_who_may_not_write_is_told(replication: Replication, run_module: 
     assert (result["verdict"], codes(result)) == ("unknown", {"REDIS_PROBE queue"}), result["msg"]
 
 
-def test_a_full_master_does_not_speak_against_a_replica_that_is_back(replication: Replication, run_module: t.Any):
+def test_a_full_master_does_not_speak_against_a_replica_that_is_back(replication, run_module, request):
     master = replication.admin(replication.ports["data1"])
     master.config_set("maxmemory", 1)
+    # The following tests have the same servers.
+    request.addfinalizer(lambda: master.config_set("maxmemory", 0))
     result = run_module("redis_gate", **replication.parameters(phase="after", target="data2"))
     assert result["verdict"] == "pass", result["msg"]
     result = run_module("redis_gate", **replication.parameters(phase="final", wait=False))
     assert (result["verdict"], codes(result)) == ("wait", {"REDIS_PROBE queue"}), result["msg"]
-    master.config_set("maxmemory", 0)
 
 
 def test_a_sentinel_that_does_not_watch_this_master(replication: Replication, run_module: t.Any):

@@ -27,7 +27,8 @@ class Host:
         return docker.Answer(0, {"wait": f"{self.status}\n", "logs": "no such table\n"}.get(words[0], ""), "")
 
     def run(self, release, **more):
-        return self.run_module("app_command", tier="web", root=str(self.root), release=release, **{"key": "before_deploy", "timeout": 1800, **more})
+        more = {"key": "before_deploy", "timeout": 1800, **more}
+        return self.run_module("app_command", tier="web", root=str(self.root), release=release, **more)
 
 
 @pytest.fixture

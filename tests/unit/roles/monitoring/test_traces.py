@@ -31,12 +31,12 @@ def test_a_server_runs_with_its_switch_and_its_images(tmp_path, given, tiers):
     assert IMAGES.keys() & catalog == tiers
 
 
-@pytest.mark.parametrize("name", ["logsearch", "tracestore"])
-def test_an_application_keeps_the_name_of_a_server_that_does_not_run(tmp_path, name):
+@pytest.mark.parametrize("name", ["logsearch", "tracestore", "volume_backup"])
+def test_no_application_has_the_name_of_a_server_that_may_run_later(tmp_path, name):
     apps = {name: {"image": "registry.test/own:1", "hosts": "prometheus"}}
     site = Site(tmp_path, GROUPS, **{**ON, "platform_images": {}, "platform_apps": apps})
-    asked = f"[__platform_catalog.{name}.role, __platform_{name}_hosts, __platform_otel_store]"
-    assert site.value("platform", "{{ " + asked + " }}", "ops1") == ["novacorrente.platform.app", [], {}]
+    with pytest.raises(Exception, match="has the name of a part of the platform"):
+        site.value("platform", "{{ __platform_catalog }}", "ops1")
 
 
 @pytest.mark.parametrize(

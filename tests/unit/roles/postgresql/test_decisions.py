@@ -11,7 +11,7 @@ import yaml
 from backup_program import code, part
 from plays import REPOSITORY
 
-from ansible_collections.novacorrente.platform.plugins.filter.core import postgresql_config
+from ansible_collections.novacorrente.platform.plugins.filter._for_roles import postgresql_config
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql import cluster, settings
 from ansible_collections.novacorrente.platform.plugins.module_utils._postgresql.settings import Database, Role
 

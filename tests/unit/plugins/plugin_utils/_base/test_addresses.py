@@ -7,7 +7,7 @@ import socket
 
 import pytest
 
-from ansible_collections.novacorrente.platform.plugins.filter.core import host_firewall
+from ansible_collections.novacorrente.platform.plugins.filter._for_roles import host_firewall
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import addresses, ipv4
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import own_sources

@@ -49,16 +49,15 @@ def task_of(step, kind=model.MEMBER):
         ({"phase": "before"}, "one host", {"policy": "forced", "target": "a"}),
         ({"phase": "before"}, "three hosts", {"policy": "strict"}),
         (
-            {"phase": "after", "step": "gate after", "since": "switch"},
+            {"phase": "after", "awaits": "health", "since": "switch"},
             "one host",
             {"not_before": 17, "min_healthy_time": 30},
         ),
         (
-            {"phase": "after", "step": "gate after", "reloads": True},
+            {"phase": "after", "awaits": "health", "reloads": True},
             "one host",
             {"not_before": None, "min_healthy_time": 0},
         ),
-        ({"phase": "after", "step": "canary"}, "three hosts", {"min_healthy_time": 60, "healthy_deadline": 300}),
         ({"phase": "final", "once": True}, "one host", {"successes": 1, "target": None}),
     ],
 )
@@ -151,3 +150,8 @@ def test_the_typed_entry_has_only_keys_of_the_catalog():
     assert model.Entry.__annotations__.keys() <= entry.keys()
     for key, typed in {**parts, "offers": model.Offers}.items():
         assert typed.__annotations__.keys() <= complete({}, DESCRIPTOR[key]["options"]).keys()
+
+
+def test_a_canary_is_watched_for_its_whole_time_whatever_its_label():
+    asked = calls.question(task_of(steps.Canary(phase="after", step="any label")), platform_of())
+    assert (asked["min_healthy_time"], asked["healthy_deadline"]) == (60, 300)

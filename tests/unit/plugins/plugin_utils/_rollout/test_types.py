@@ -37,7 +37,7 @@ def test_only_code_that_decodes_names_the_alias_of_any():
         (kinds.Command("true"), "", {}),
         (kinds.Say(lines=["a"]), "say", {"lines": ["a"]}),
         (kinds.Say(lines=[], plain=True), "say", {"lines": [], "plain": True}),
-        (kinds.Repair(root="/", names=[]), "journal", {"state": "repaired", "root": "/", "names": []}),
+        (kinds.Repair(root="/", names=[]), "_journal", {"state": "repaired", "root": "/", "names": []}),
         (kinds.TakeLock(lock_hosts={"a": "/"}), "_rollout_lock", {"state": "taken", "lock_hosts": {"a": "/"}}),
         (
             kinds.StageRelease(tier="web", root="/", options={"images": []}, restarted_since=0),
