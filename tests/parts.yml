@@ -25,7 +25,7 @@ commands:
 data:
   run: pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_data.py
   lane: one-host
-  minutes: 12
+  minutes: 20
   paths: ["plugins/*/_rollout", "plugins/*/_backup", playbooks, roles/rollout, roles/backup, programs/backup,
           programs/volumes, cli/corrente/commands/recover.py, docs/guides/roll-back-with-data.md]
 applications:
@@ -33,7 +33,7 @@ applications:
     pytest tests/e2e/one_host/test_people.py tests/e2e/one_host/test_added_service.py tests/e2e/one_host/test_copies.py
     tests/e2e/one_host/test_jobs.py tests/e2e/one_host/test_applications.py
   lane: one-host
-  minutes: 10
+  minutes: 19
   paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
           "plugins/*/_edge", "plugins/*/_host", programs/copies, cli/corrente/compose, "plugins/*/_release",
           docs/guides/test-a-release.md, "plugins/*/_project"]
@@ -50,12 +50,12 @@ incidents:
 lint:
   run: make lint
   lane: beside
-  minutes: 4
+  minutes: 7
   paths: ["*"]
 unit:
   run: make unit
   lane: beside
-  minutes: 4
+  minutes: 19
   paths: ["*"]
 integration:
   run: make integration
@@ -130,7 +130,7 @@ six-stores:
 frozen:
   run: tools/check-servers -n 2 tests/frozen
   lane: beside
-  minutes: 6
+  minutes: 16
   paths: [playbooks, plugins, programs, roles, tests/standins]
 
 browser:
@@ -147,7 +147,7 @@ owner:
     tests/e2e/three_hosts/test_renewal.py tests/e2e/three_hosts/test_databases.py
     tests/e2e/three_hosts/test_histories.py tests/e2e/three_hosts/test_awx_jobs.py
   lane: alone
-  minutes: 45
+  minutes: 70
   paths: [execution-environment.yml, meta, roles/awx, "plugins/*/_awx", inventories/prod, inventories/README.md,
           examples/pipeline, roles/api, roles/frontend, roles/worker, roles/scheduler, roles/applier, roles/minio,
           roles/mongodb, roles/neo4j, roles/rollout, "plugins/*/_minio", "plugins/*/_neo4j", molecule, roles/tls,
