@@ -4,7 +4,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Reads a host's system, addresses, disks, memory, ports and clock, and returns findings for validation.
 
-It never fails. A port that one of the platform's containers holds does not count as taken.
+A port that one of the platform's containers holds does not count as taken.
 """
 
 from __future__ import annotations

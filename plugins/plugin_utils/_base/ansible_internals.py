@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Has all that the collection needs of Ansible beyond the interface of its plugins.
 
-These names may change with any version. tests/integration/plugins/test_ansible_internals.py uses each of them, and
-tools/check-matrix runs that with each version that meta/runtime.yml accepts.
+These names may change with any version. tests/integration/plugins/test_ansible_internals.py uses each of them.
 """
 
 from __future__ import annotations

@@ -4,7 +4,7 @@
 import json
 
 import pytest
-from plays import HERE, run_playbook, start_playbook, write_files
+from plays import HERE, run_playbook, write_files
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ansible_internals
 
@@ -78,6 +78,5 @@ def test_hosts_keep_their_own_facts_after_a_task_that_runs_once(tmp_path):
     ]
     play = {"hosts": "{{ lookup('novacorrente.platform._hosts', 'all') }}", "gather_facts": False, "tasks": tasks}
     write_files(tmp_path, {"hosts.json": {"all": {"hosts": {"a": HERE, "b": HERE}}}, "play.yml": [play]})
-    process = start_playbook(tmp_path, tmp_path / "play.yml")
-    shown = process.communicate(timeout=120)[0]
-    assert process.returncode == 0 and shown.count("All assertions passed") == 2, shown
+    code, shown = run_playbook(tmp_path, tmp_path / "play.yml")
+    assert code == 0 and shown.count("All assertions passed") == 2, shown

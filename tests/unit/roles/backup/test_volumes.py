@@ -128,8 +128,8 @@ def test_the_settings_of_both_sides_and_the_alerts():
     agent = render("volume_backup", "etc/platform-volumes/settings.json", "files", inventory_hostname=host, **given)
     socket = render("volume_backup", "etc/systemd/system/platform-volumes.socket", "files", inventory_hostname=host, **given)
     driver = evaluate("backup", "{{ __backup_drivers.volumes }}", **given)
-    password = evaluate("backup", "{{ __platform_volume_password }}", **given)
-    settings = Host(**json.loads(agent))
+    logins = stores.logins(platform()[0], ["volumes"], lambda _, name: evaluate("backup", f"{{{{ {name} }}}}", **given))
+    settings, password = Host(**json.loads(agent)), logins["volumes"]["password"]
     assert settings.volume("shop/up").options["before_backup"] == ["dump", "a b"]
     assert settings.password_digest == hashlib.sha256(password.encode()).hexdigest()
     assert password not in agent + str(driver) and "-password" not in agent
