@@ -118,13 +118,14 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._base.journa
 from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import SOCKET, Down, Haproxy, HaproxyError, Server
 
 
-def require_up(haproxy: Haproxy, servers: t.Sequence[str], timeout: int) -> None:
-    """Wait until servers are healthy. Raises HaproxyError where they are not in time."""
+def require_up(haproxy: Haproxy, servers: t.Sequence[str], timeout: int, held: t.Container[str] = ()) -> None:
+    """Waits until servers are healthy, or raises HaproxyError. Those in ``held`` may be drained meanwhile."""
     if not servers:
         return
 
     def late(seen: dict[str, Server]) -> list[str]:
-        return [server for server in servers if server not in seen or not seen[server].up]
+        healthy = {name for name, server in seen.items() if server.up or (name in held and server.is_drained_and_up)}
+        return [server for server in servers if server not in healthy]
 
     def are_up(seen: dict[str, Server]) -> bool:
         # The member's gate has passed, so one check shows that this edge reaches it.
@@ -145,11 +146,12 @@ def drain(haproxy: Haproxy, params: dict[str, t.Any], check: bool) -> dict[str, 
     todo = sorted(set(servers) - haproxy.drained())
     timeout = params["timeout"] if params.get("sessions_timeout") is None else params["sessions_timeout"]
     if not check:
+        # This edge may have missed the end of their own drain.
+        held = haproxy.ours(params["instead"])
         if any(known[server].up for server in todo):
             # An edge that does not reach the members anyway loses nothing.
-            require_up(haproxy, params["instead"], params["timeout"])
-        # This edge may have missed the end of their own drain.
-        if todo and (held := haproxy.ours(params["instead"])):
+            require_up(haproxy, params["instead"], params["timeout"], held)
+        if todo and held:
             haproxy.give_back(held)
         if todo:
             haproxy.drain(todo, params["why"])

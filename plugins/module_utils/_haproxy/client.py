@@ -51,6 +51,11 @@ class Server:
         return self.status.startswith("UP") or self.status == "no check"
 
     @property
+    def is_drained_and_up(self) -> bool:
+        """Tells that it passes its checks while it is drained. One that fails them is shown as DOWN."""
+        return self.status.startswith("DRAIN")
+
+    @property
     def is_rising(self) -> bool:
         """It has passed a check, and HAProxy waits for another one."""
         return self.status.startswith("DOWN ") and self.check.lstrip("* ").startswith("L7OK")

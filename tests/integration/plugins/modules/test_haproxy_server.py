@@ -49,6 +49,9 @@ class Member(http.server.ThreadingHTTPServer):
         super().__init__(("127.0.0.1", port), Handler)
         threading.Thread(target=self.serve_forever, kwargs={"poll_interval": 0.05}, daemon=True).start()
 
+    def handle_error(self, *_args: t.Any) -> None:
+        """HAProxy resets the connection of each check."""
+
     def stop(self) -> None:
         self.shutdown()
         self.server_close()
@@ -183,7 +186,11 @@ def test_nothing_is_drained_before_another_server_is_healthy(edge: Edge):
 
 def test_a_server_that_takes_over_gets_its_load_back(edge: Edge):
     edge.set("drained", "api/b")
-    edge.set("drained", "api/a", instead=["api/b"])
+    edge.members["b"].stop()
+    Haproxy(str(edge.socket), Journal("/nowhere")).wait(lambda now: now["api/b"].status == "DOWN", timeout=10)
+    assert "api/b is DOWN" in edge.set("drained", "api/a", instead=["api/b"], timeout=1)["msg"]
+    edge.members["b"] = Member("b", edge.ports[1])
+    assert edge.set("drained", "api/a", instead=["api/b"])["changed"]
     assert edge.who() == {"b"}
 
 
