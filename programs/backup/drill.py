@@ -11,11 +11,11 @@ import pathlib
 import shutil
 import time
 import typing as t
-import urllib.request
 
+from ...plugins.module_utils._base import web
 from ...plugins.module_utils._base.locks import locked
 from ..backup_base import ledger
-from ..backup_base.containers import Scratch, answers, wait
+from ..backup_base.containers import Scratch, wait
 from ..backup_base.drivers import optional
 from ..backup_base.settings import Failure, Json, Settings, read, write
 from ..minio import backup as minio
@@ -70,7 +70,7 @@ def ask_api(settings: Settings, restored: t.Mapping[str, Restored], graph: neo4j
     try:
         address = scratch.start("api", settings.tiers["api"]["image"], options=[*variables, *graph.options, "--tmpfs=/tmp:mode=1777", "--memory=1g"])
         url = f"http://{address}:8000"
-        wait("the released API is ready on what was restored", lambda: answers(f"{url}/ready"))
+        wait("the released API is ready on what was restored", lambda: web.answers(address, 8000, "/ready"))
         token = ask(f"{url}/api/v1/auth/token", {"username": "admin", "password": scratch.password})["access_token"]
         tables = [table["name"] for table in ask(f"{url}/api/v1/tables", token=token)["tables"]]
         for name in tables:
@@ -87,9 +87,8 @@ def ask_api(settings: Settings, restored: t.Mapping[str, Restored], graph: neo4j
 
 def ask(url: str, body: Json | None = None, token: str = "") -> Json:
     headers = {"Content-Type": "application/json", **({"Authorization": f"Bearer {token}"} if token else {})}
-    request = urllib.request.Request(url, json.dumps(body).encode() if body else None, headers)
-    with urllib.request.urlopen(request, timeout=20) as answer:
-        return t.cast(Json, json.load(answer))
+    text = web.fetch(*web.target_of(url), headers, json.dumps(body) if body else None, range(200, 300), 20)
+    return t.cast(Json, json.loads(text))
 
 
 def drill(settings: Settings, tiers: t.Sequence[str], moment: float | None, start: Starter | None = None) -> Json:

@@ -11,7 +11,6 @@ import secrets
 import select
 import subprocess
 import typing as t
-import urllib.request
 
 from ...plugins.module_utils._base import docker as engine
 from ...plugins.module_utils._base.times import still_missing
@@ -101,14 +100,6 @@ def wait(what: str, question: t.Callable[[], t.Any], patience: float = 90.0) -> 
     """Ask until the answer is yes. Raises Failure with what was awaited."""
     if still_missing(lambda: "" if question() else what, patience, 0.3):
         raise Failure("NO_START", f"Waited {patience:.0f} s in vain until {what}.")
-
-
-def answers(url: str) -> bool:
-    try:
-        with urllib.request.urlopen(url, timeout=5) as answer:
-            return bool(answer.status < 400)
-    except OSError:
-        return False
 
 
 def self_signed(home: pathlib.Path, host: str) -> None:

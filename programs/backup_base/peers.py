@@ -10,18 +10,15 @@ from __future__ import annotations
 import contextlib
 import hashlib
 import hmac
-import http.client
 import json
 import pathlib
 import shutil
 import ssl
 import time
-import urllib.error
 import urllib.parse
-import urllib.request
 
+from ...plugins.module_utils._base import web
 from ...plugins.module_utils._base.locks import locked
-from ...plugins.module_utils._base.web import basic
 from .settings import Json, Settings, read, write
 
 TIMEOUT = 5
@@ -90,18 +87,13 @@ def publish(settings: Settings) -> None:
 def download(settings: Settings, path: str) -> bytes | None:
     """None if the host does not answer. One that refuses, or has a bad certificate, is on: restic reports the fault."""
     url = f"{path.removeprefix('rest:').rstrip('/')}/{PUBLISHED}"
-    request = urllib.request.Request(url, headers=basic(settings.username, settings.password))
-    trust = ssl.create_default_context(cafile=settings.ca_file) if url.startswith("https:") else None
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), urllib.request.HTTPSHandler(context=trust))
+    target, login = web.target_of(url, settings.ca_file), web.basic(settings.username, settings.password)
     try:
-        with opener.open(request, timeout=TIMEOUT) as answer:
-            return bytes(answer.read())
-    except urllib.error.HTTPError as exc:
-        exc.close()
+        with web.request(*target, login, timeout=TIMEOUT) as answer:
+            return answer.read() if answer.status == 200 else b""
+    except ssl.SSLCertVerificationError:
         return b""
-    except urllib.error.URLError as exc:
-        return b"" if isinstance(exc.reason, ssl.SSLCertVerificationError) else None
-    except (OSError, http.client.HTTPException):
+    except web.FAILURES:
         return None
 
 

@@ -18,13 +18,12 @@ import pathlib
 import random
 import shutil
 import sqlite3
-import ssl
 import subprocess
 import time
 import typing as t
-import urllib.request
 
-from ..backup_base.containers import Revived, Scratch, answers, wait
+from ...plugins.module_utils._base import web
+from ..backup_base.containers import Revived, Scratch, wait
 from ..backup_base.meeting import Cut
 from ..backup_base.resources import demand_engine_space
 from ..backup_base.settings import Failure, Json, read
@@ -78,12 +77,16 @@ def reach(config: Json, ca_file: str) -> tuple[Json, float]:
 
     Any member serves all buckets. The balancer is left out: with it between, data took half as long again. Raises Failure.
     """
-    trust, problem = ssl.create_default_context(cafile=ca_file), ""
+    problem = ""
     for address in random.sample(config["members"], len(config["members"])):
+        target = web.target_of(f"https://{address}/minio/health/cluster/read", ca_file)
         try:
-            with urllib.request.urlopen(f"https://{address}/minio/health/cluster/read", timeout=10, context=trust) as answer:
-                return {**config, "endpoint": f"https://{address}"}, email.utils.parsedate_to_datetime(answer.headers["Date"]).timestamp()
-        except OSError as exc:
+            with web.request(*target, timeout=10) as answer:
+                if answer.status == 200:
+                    now = email.utils.parsedate_to_datetime(answer.headers["Date"]).timestamp()
+                    return {**config, "endpoint": f"https://{address}"}, now
+                problem = f"{address} answers {answer.status}"
+        except web.FAILURES as exc:
             problem = f"{address}: {exc}"
     raise Failure("GONE", f"No member of MinIO can read all objects; the next backup tries again. The last one, {problem}")
 
@@ -254,7 +257,7 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
     options = [f"--env=MINIO_ROOT_USER={USER}", "--env=MINIO_ROOT_PASSWORD_FILE=/key", "--volume=/data", "--memory=1g"]
     address = scratch.start("minio", config["image"], "server", "/data", options=options, entrypoint="minio")
     server = {**config, "endpoint": f"http://{address}:9000", "access_key": USER, "secret_key": scratch.password}
-    wait("the throw-away MinIO answers", lambda: answers(f"http://{address}:9000/minio/health/cluster"))
+    wait("the throw-away MinIO answers", lambda: web.answers(address, 9000, "/minio/health/cluster"))
     demand_engine_space(sum(bucket["bytes"] for bucket in manifest["buckets"].values()), "The throw-away MinIO")
     damaged = {}
     for bucket in manifest["buckets"]:

@@ -3,9 +3,9 @@
 
 from __future__ import annotations
 
-import contextlib
-import http.client
 import ssl
+
+from ...plugins.module_utils._base import web
 
 PORT = 9000
 
@@ -13,9 +13,4 @@ PORT = 9000
 def takes_writes(member: str, address: str) -> bool:
     """The container is healthy before the server has read its buckets and users."""
     trust = ssl.create_default_context(cafile=f"{member}/live/certs/CAs/ca.crt")
-    try:
-        with contextlib.closing(http.client.HTTPSConnection(address, PORT, timeout=5, context=trust)) as server:
-            server.request("GET", "/minio/health/cluster")
-            return server.getresponse().status == 200
-    except (OSError, http.client.HTTPException):
-        return False
+    return web.answers(address, PORT, "/minio/health/cluster", trust)

@@ -3,14 +3,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import functools
-import http.client
 import json
-import socket
 import time
 import typing as t
 
+from ...plugins.module_utils._base import web
 from ...plugins.module_utils._base.parallel import together
 from ...plugins.module_utils._host.moves import STATE
 from . import copying
@@ -78,15 +76,7 @@ class Link:
         return [*self.alone, "-N", *options, *(f"-L{end}" for end in ends), self.address]
 
     def reaches_edge(self) -> bool:
-        with contextlib.closing(http.client.HTTPConnection("edge")) as connection:
-            try:
-                connection.sock = socket.socket(socket.AF_UNIX)
-                connection.sock.settimeout(5)
-                connection.sock.connect(f"{self.sockets}/moved.sock")
-                connection.request("GET", "/edge-live")
-                return connection.getresponse().status == 200
-            except (OSError, http.client.HTTPException):
-                return False
+        return web.answers(f"{self.sockets}/moved.sock", 80, "/edge-live")
 
     def open_tunnel(self) -> None:
         run("systemctl", "enable", FORWARDER)

@@ -12,10 +12,10 @@ import math
 import pathlib
 import shutil
 import typing as t
-import urllib.request
 
 import pymongo
 
+from ...plugins.module_utils._base import web
 from ..backup_base.containers import LABEL, Scratch, docker, self_signed, wait
 from ..backup_base.settings import Failure, Json, Settings, write
 from ..mongodb import restore as mongodb_restore
@@ -91,10 +91,10 @@ def merged(applier: str) -> float:
     Told by its metrics: each `--lag` starts a program, which on a small host takes more than the work that is waited for.
     """
     try:
-        with urllib.request.urlopen(f"http://{applier}:9102/metrics", timeout=5) as answer:
-            values = dict(line.split() for line in answer.read().decode().splitlines() if not line.startswith("#"))
-    except OSError:
+        lines = web.fetch(applier, 9102, "/metrics").splitlines()
+    except web.FAILURES:
         return -1
+    values = dict(line.split() for line in lines if not line.startswith("#"))
     return float(values["applier_applied"]) if float(values["applier_up"]) else -1
 
 

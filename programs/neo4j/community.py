@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextlib
-import http.client
 import pathlib
 import shutil
 import socket
@@ -69,7 +68,7 @@ def check(home: pathlib.Path, manifest: Json) -> None:
 
 def ask(scratch: Scratch, address: str, statement: str, database: str = "neo4j") -> cypher.Answer:
     """Raises Problem."""
-    return cypher.query(http.client.HTTPConnection(address, 7474, timeout=PATIENCE), scratch.password, statement, database)
+    return cypher.query(f"http://{address}:7474", "", scratch.password, statement, database, PATIENCE)
 
 
 def serve(scratch: Scratch, config: Json, home: pathlib.Path, data: str, before: str = "true") -> str:

@@ -5,13 +5,13 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import http.client
 import pathlib
 import queue
 import ssl
 import threading
 import typing as t
 
+from ...plugins.module_utils._base import web
 from ..backup_base import ledger
 from ..backup_base.containers import client
 from ..backup_base.settings import Failure, Json, secret_file
@@ -89,14 +89,12 @@ def leader(config: Json, ca_file: str) -> str:
 
     def ask(address: str) -> None:
         host, port = address.rpartition(":")[0], config.get("patroni_port", 8008)
-        with contextlib.closing(http.client.HTTPSConnection(host, port, timeout=PATRONI_TIMEOUT, context=context)) as connection:
-            try:
-                connection.request("GET", "/primary")
-                answer = connection.getresponse()
+        try:
+            with web.request(host, port, "/primary", context, timeout=PATRONI_TIMEOUT) as answer:
                 answer.read()
-                answers.put((address, "" if answer.status == 200 else f"{host} is not the leader"))
-            except (OSError, http.client.HTTPException) as exc:
-                answers.put((address, f"Patroni at {host}:{port} does not answer ({exc})"))
+            answers.put((address, "" if answer.status == 200 else f"{host} is not the leader"))
+        except web.FAILURES as exc:
+            answers.put((address, f"Patroni at {host}:{port} does not answer ({exc})"))
 
     for address in config["members"]:
         threading.Thread(target=ask, args=(address,), daemon=True).start()

@@ -4,11 +4,11 @@
 from __future__ import annotations
 
 import base64
-import contextlib
-import http.client
 import json
 import ssl
 import typing as t
+
+from ...plugins.module_utils._base import web
 
 # They start before the others, and stop after them: Patroni gives up its leader lock in etcd when it stops.
 BASE = ("etcd",)
@@ -22,11 +22,8 @@ def ask(member: str, address: str, port: int, path: str, body: str | None = None
     trust = ssl.create_default_context(cafile=f"{member}/live/tls/ca.crt")
     trust.load_cert_chain(f"{member}/live/tls/tls.crt", f"{member}/live/tls/private/tls.key")
     try:
-        with contextlib.closing(http.client.HTTPSConnection(address, port, timeout=5, context=trust)) as server:
-            server.request("POST" if body else "GET", path, body)
-            answer = server.getresponse()
-            return dict(json.load(answer)) if answer.status == 200 else {}
-    except (OSError, ValueError, http.client.HTTPException):
+        return dict(json.loads(web.fetch(address, port, path, trust, body=body)))
+    except web.FAILURES:
         return {}
 
 

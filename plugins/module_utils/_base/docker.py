@@ -12,11 +12,10 @@ import json
 import os
 import re
 import shutil
-import socket
 import subprocess
 import typing as t
 
-from . import docker_reads
+from . import docker_reads, web
 
 SOCKET = "/var/run/docker.sock"
 CONTAINERD_CONFIG = "/etc/containerd/config.toml"
@@ -145,13 +144,8 @@ def request(
     body: t.Mapping[str, t.Any] | None = None,
 ) -> t.Iterator[http.client.HTTPResponse]:
     """``path`` is that of the engine's socket. Raises FileNotFoundError for a container that is gone."""
-    with contextlib.closing(http.client.HTTPConnection("docker")) as connection:
-        connection.sock = socket.socket(socket.AF_UNIX)
-        connection.sock.settimeout(timeout)
-        connection.sock.connect(path)
-        text = json.dumps(body) if body else None
-        connection.request(method, resource, text, {"Content-Type": "application/json"})
-        answer = connection.getresponse()
+    headers, text = {"Content-Type": "application/json"}, json.dumps(body) if body else None
+    with web.request(path, 80, resource, None, headers, text, timeout, method) as answer:
         if answer.status >= 300:
             error = FileNotFoundError if answer.status == 404 else OSError
             raise error(f"the engine answers {answer.status}: {answer.read(300)!r}")
@@ -167,7 +161,7 @@ def execute(container: str, words: t.Sequence[str], timeout: float) -> str:
             identity = json.load(answer)["Id"]
         with request("POST", f"/exec/{identity}/start", SOCKET, timeout, {"Tty": True}) as answer:
             return answer.read().decode("utf-8", "replace")
-    except (OSError, ValueError, http.client.HTTPException):
+    except web.FAILURES:
         return ""
 
 
@@ -176,5 +170,5 @@ def engine_answer(resource: str, path: str = SOCKET, timeout: float = 3) -> str:
     try:
         with request("GET", resource, path, timeout) as answer:
             return answer.read().decode("utf-8")
-    except (OSError, ValueError, http.client.HTTPException):
+    except web.FAILURES:
         return ""

@@ -8,7 +8,6 @@ Private to this collection.
 
 from __future__ import annotations
 
-import contextlib
 import functools
 import http.client
 import json
@@ -46,15 +45,13 @@ def label(container: Json, name: str) -> str:
 def status_of(address: str, port: int, page: Json) -> int:
     """The body is not read, since it may have no end."""
     headers = {"Host": page["host"], "X-Forwarded-Proto": "https", "User-Agent": "novacorrente-check", "Accept": "*/*"}
-    connection = http.client.HTTPSConnection(address, port, timeout=SECONDS, context=web.unverified())
-    with contextlib.closing(connection):
-        try:
-            connection.request("GET", page["path"], headers=headers)
-            return connection.getresponse().status
-        except socket.timeout:
-            return SILENT
-        except web.FAILURES:
-            return CLOSED
+    try:
+        with web.request(address, port, page["path"], web.unverified(), headers, timeout=SECONDS) as answer:
+            return answer.status
+    except socket.timeout:
+        return SILENT
+    except web.FAILURES:
+        return CLOSED
 
 
 def evaluate(app: str, replicas: t.Mapping[str, Json], answers: t.Sequence[tuple[Json, int]]) -> Fault | None:

@@ -18,11 +18,10 @@ import ssl
 import time
 import traceback
 import typing as t
-from base64 import b64encode
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, web
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.module import MEMBERS
 
 try:
@@ -159,16 +158,14 @@ class Cluster:
 
     def request(self, name: str, service: str, method: str, path: str, body: Json | None = None, timeout: float = TIMEOUT) -> tuple[int, t.Any]:
         """The status and the answer of a member's ``patroni``, ``router`` or ``etcd``. An answer that is no JSON comes as text."""
+        host, port = self.members[name][0], int(self.ports[service])
+        sent = None if body is None else json.dumps(body)
         for login in self.logins:
             password = login["control_password"]
-            proofs = {"patroni": "Basic " + b64encode(f"control:{password}".encode()).decode(), "router": f"Bearer {password}"}
-            headers = {"Authorization": proofs[service]} if method != "GET" and service in proofs else {}
+            proofs = {"patroni": web.basic("control", password), "router": {"Authorization": f"Bearer {password}"}}
+            headers = proofs.get(service) if method != "GET" else None
             try:
-                with contextlib.closing(
-                    http.client.HTTPSConnection(self.members[name][0], int(self.ports[service]), timeout=timeout, context=self.context)
-                ) as connection:
-                    connection.request(method, path, None if body is None else json.dumps(body), headers)
-                    answer = connection.getresponse()
+                with web.request(host, port, path, self.context, headers, sent, timeout, method) as answer:
                     status, text = answer.status, answer.read().decode(errors="replace")
             except (OSError, http.client.HTTPException) as exc:
                 raise ClusterError(str(exc) or type(exc).__name__, addresses.is_refused(exc)) from exc

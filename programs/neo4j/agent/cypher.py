@@ -4,11 +4,10 @@
 from __future__ import annotations
 
 import base64
-import http.client
 import json
 import typing as t
 
-from ....plugins.module_utils._base.web import basic
+from ....plugins.module_utils._base import web
 from ...backup_base.settings import Problem
 
 
@@ -30,16 +29,16 @@ def transaction_of(bookmark: str) -> int:
     return marker if marker < 0x80 else 0
 
 
-def query(connection: http.client.HTTPConnection, password: str, statement: str, database: str = "neo4j") -> Answer:
-    """Run a statement as the administrator, and close the connection. Raises Problem."""
-    headers = {**basic("neo4j", password), "Content-Type": "application/json", "Accept": "application/json"}
+def query(origin: str, ca_file: str, password: str, statement: str, database: str, timeout: float) -> Answer:
+    """Runs a statement as the administrator. Raises Problem."""
+    headers = {**web.basic("neo4j", password), "Content-Type": "application/json", "Accept": "application/json"}
+    target = web.target_of(f"{origin}/db/{database}/tx/commit", ca_file)
+    body = json.dumps({"statements": [{"statement": statement}]})
     try:
-        connection.request("POST", f"/db/{database}/tx/commit", json.dumps({"statements": [{"statement": statement}]}), headers)
-        found = json.load(connection.getresponse())
-    except (OSError, ValueError, http.client.HTTPException) as exc:
-        raise Problem("GONE", f"Neo4j does not answer at {connection.host}:{connection.port}: {exc}") from exc
-    finally:
-        connection.close()
+        with web.request(*target, headers, body, timeout) as answer:
+            found = json.load(answer)
+    except web.FAILURES as exc:
+        raise Problem("GONE", f"Neo4j does not answer at {origin}: {exc}") from exc
     if found.get("errors"):
         raise Problem("FAILED", "Neo4j answers {code}: {message}".format(**found["errors"][0]))
     return Answer([row["row"] for row in found["results"][0]["data"]], max(map(transaction_of, found.get("lastBookmarks", [])), default=0))

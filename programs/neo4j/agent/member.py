@@ -6,11 +6,9 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import fcntl
-import http.client
 import json
 import os
 import pathlib
-import ssl
 import struct
 import typing as t
 
@@ -63,8 +61,8 @@ class Member:
         return 0 if kind == fcntl.F_UNLCK else max(int(pid), 0)
 
     def query(self, statement: str, database: str = "neo4j", timeout: float = 30) -> cypher.Answer:
-        trust = ssl.create_default_context(cafile=self.ca_file)
-        return cypher.query(http.client.HTTPSConnection(self.address, self.https_port, timeout=timeout, context=trust), self.password, statement, database)
+        origin = f"https://{self.address}:{self.https_port}"
+        return cypher.query(origin, self.ca_file, self.password, statement, database, timeout)
 
     def container(self, *arguments: str) -> None:
         """Needs root. Raises Problem."""

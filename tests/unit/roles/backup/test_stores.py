@@ -3,11 +3,10 @@
 
 from __future__ import annotations
 
-import email.message
-import io
+import contextlib
 import pathlib
+import types
 import typing as t
-import urllib.error
 from unittest import mock
 
 import pytest
@@ -63,18 +62,13 @@ def test_whom_the_queue_is_read_from(monkeypatch: pytest.MonkeyPatch, replicas: 
 def test_buckets_are_read_where_all_drives_can_be_read(monkeypatch: pytest.MonkeyPatch, able: set[str], expected: str) -> None:
     """What a listing lacks would be taken for deleted."""
 
-    class Answer(io.BytesIO):
-        headers: t.ClassVar = {"Date": "Thu, 17 Dec 2026 14:30:00 GMT"}
-
-    def ask(url: str, **_options: object) -> Answer:
-        host, _separator, path = url.removeprefix("https://").partition("/")
-        if path == "minio/health/cluster/read" and host not in able:
-            raise urllib.error.HTTPError(url, 503, "Service Unavailable", email.message.Message(), None)
-        return Answer()
+    def ask(host: str, _port: int, path: str, *_tls: object, **_options: object) -> t.ContextManager[t.Any]:
+        status = 503 if path == "/minio/health/cluster/read" and host not in able else 200
+        headers = {"Date": "Thu, 17 Dec 2026 14:30:00 GMT"}
+        return contextlib.nullcontext(types.SimpleNamespace(status=status, headers=headers))
 
     minio, found = part("minio.backup"), []
-    monkeypatch.setattr(minio.urllib.request, "urlopen", ask)
-    monkeypatch.setattr(minio.ssl, "create_default_context", lambda **_options: None)
+    monkeypatch.setattr(minio.web, "request", ask)
     assert code(lambda: found.append(minio.reach({"members": ["a", "b"]}, "")[0]["endpoint"])) == expected
     assert {endpoint.removeprefix("https://") for endpoint in found} <= able
 
