@@ -115,14 +115,15 @@ held:
 
 import http.client
 import json
-import socket
 import time
 import urllib.request
 
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import docker
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.addresses import listens
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import wait_until
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.undo import repair
 
 # Seconds in which another host must have taken the address.
@@ -167,18 +168,6 @@ def device_of(module: AnsibleModule, address: str) -> str:
     return next((str(row["ifname"]) for row in json.loads(out or "[]") if row.get("addr_info")), "")
 
 
-def answers(address: str, port: int) -> bool:
-    """Wait until somebody takes connections on the address."""
-    end = time.monotonic() + WAIT_TIMEOUT
-    while time.monotonic() < end:
-        try:
-            socket.create_connection((address, port), timeout=1).close()
-            return True
-        except OSError:
-            time.sleep(0.1)
-    return False
-
-
 def clients(url: str) -> int:
     """How many connections nginx has beside the one that asks; 0 where it does not answer."""
     try:
@@ -194,9 +183,8 @@ def stop(module: AnsibleModule, service: str, seconds: int) -> None:
 
 def finish(module: AnsibleModule) -> None:
     """End what this host still has, once no new client comes."""
-    end = time.monotonic() + module.params["leaving"]
-    while time.monotonic() < end and clients(module.params["status_url"]):
-        time.sleep(0.5)
+    if module.params["leaving"]:
+        wait_until(lambda: not clients(module.params["status_url"]), module.params["leaving"], 0.5)
     # nginx first: it needs HAProxy for what it still answers.
     stop(module, "nginx", module.params["timeout"])
     stop(module, "haproxy", module.params["timeout"])
@@ -206,7 +194,7 @@ def leave(module: AnsibleModule, journal: Journal, address: str) -> None:
     """Give the address away."""
     journal.begin("edge.handover", "containers", "the virtual address was given away", project="edge")
     stop(module, "keepalived", 5)
-    if not answers(address, module.params["port"]):
+    if not wait_until(lambda: listens(address, module.params["port"], 1), WAIT_TIMEOUT):
         repair(journal, ["edge.handover"])
         module.fail_json(msg=f"No other host took {address} within {WAIT_TIMEOUT} s, so this one has it again.")
     finish(module)

@@ -13,7 +13,7 @@ import subprocess
 import typing as t
 
 from ...plugins.module_utils._base import docker as engine
-from ...plugins.module_utils._base.times import still_missing
+from ...plugins.module_utils._base.times import wait_until
 from .settings import Failure, write
 
 NETWORK = "platform-backup"  # of the throw-away servers
@@ -98,7 +98,7 @@ class Revived(t.NamedTuple):
 
 def wait(what: str, question: t.Callable[[], t.Any], patience: float = 90.0) -> None:
     """Ask until the answer is yes. Raises Failure with what was awaited."""
-    if still_missing(lambda: "" if question() else what, patience, 0.3):
+    if not wait_until(question, patience, 0.3):
         raise Failure("NO_START", f"Waited {patience:.0f} s in vain until {what}.")
 
 

@@ -30,7 +30,7 @@ from bson.timestamp import Timestamp
 
 from ...plugins.module_utils._base.locks import locked
 from ...plugins.module_utils._base.parallel import repeated
-from ...plugins.module_utils._base.times import iso
+from ...plugins.module_utils._base.times import iso, wait_until
 from ..backup_base import ledger, order
 from ..backup_base.containers import Revived, Scratch, client, remove_client
 from ..backup_base.drivers import names_in
@@ -391,11 +391,9 @@ def committed(member: pymongo.MongoClient[t.Any]) -> tuple[int, int]:
 
 
 def settled(member: pymongo.MongoClient[t.Any], least: tuple[int, int], patience: float = 60.0) -> tuple[int, int]:
-    begin = time.monotonic()
-    while (now := committed(member)) < least:
-        if time.monotonic() - begin > patience:
-            raise Failure("NOT_COMMITTED", f"For {patience:.0f} s no majority has had what the dump holds. Is a member of the set away?")
-        time.sleep(0.1)
+    now = wait_until(lambda: committed(member), patience, done=lambda found: found >= least)
+    if now < least:
+        raise Failure("NOT_COMMITTED", f"For {patience:.0f} s no majority has had what the dump holds. Is a member of the set away?")
     return now
 
 

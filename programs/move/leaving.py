@@ -10,6 +10,7 @@ import os
 from ...plugins.module_utils._base import files
 from ...plugins.module_utils._base.files import Json
 from ...plugins.module_utils._base.locks import locked
+from ...plugins.module_utils._base.times import wait_until
 from ...plugins.module_utils._host import deployments, moves
 from . import link, system
 from .members import Members, outermost
@@ -26,7 +27,7 @@ LOCK = moves.STATE / "leaving.lock"
 
 def settled() -> Json:
     """The record, once no switch is under way."""
-    system.wait_until(lambda: not system.active(SWITCHER), math.inf, 0.5)
+    wait_until(lambda: not system.active(SWITCHER), math.inf, 0.5)
     work("resume")
     return files.read_json(moves.LEAVING, {})
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 
 import functools
 import json
-import time
 import typing as t
 
 from ...plugins.module_utils._base import web
 from ...plugins.module_utils._base.parallel import together
+from ...plugins.module_utils._base.times import wait_until
 from ...plugins.module_utils._host.moves import STATE
 from . import copying
 from .records import Leaving
-from .system import MoveError, run, wait_until
+from .system import MoveError, run
 from .traffic import Traffic
 
 USER = "platform-move"
@@ -81,5 +81,5 @@ class Link:
     def open_tunnel(self) -> None:
         run("systemctl", "enable", FORWARDER)
         run("systemctl", "restart", FORWARDER)
-        if not wait_until(self.reaches_edge, time.monotonic() + 30):
+        if not wait_until(self.reaches_edge, 30):
             raise MoveError(f"The tunnel to the new server's edge does not work. See `journalctl -u {FORWARDER}`.")

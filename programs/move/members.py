@@ -17,6 +17,7 @@ import typing as t
 from ...plugins.module_utils._base import docker
 from ...plugins.module_utils._base.files import Json
 from ...plugins.module_utils._base.parallel import together
+from ...plugins.module_utils._base.times import wait_until
 from ...plugins.module_utils._host.applications import record_of
 from ...plugins.module_utils._release.data_directories import DataDirectories, data_in
 from ...plugins.module_utils._release.engine import Engine
@@ -24,7 +25,7 @@ from ...plugins.module_utils._release.kept_files import KeptFiles
 from ...plugins.module_utils._release.model import PROXY, Place
 from ...plugins.module_utils._release.on_disk import Releases
 from .records import Platform
-from .system import MoveError, wait_until
+from .system import MoveError
 
 BASE_SECONDS = 15
 
@@ -136,11 +137,11 @@ class Members:
         if base := getattr(driver, "BASE", ()):
             # The start of all services reports what fails here.
             self.engines[name].compose(place, ["up", "--detach", *base])
-            limit = min(deadline, time.monotonic() + BASE_SECONDS)
+            limit = min(deadline - time.monotonic(), BASE_SECONDS)
             wait_until(lambda: driver.prepare_base(releases.base, address), limit)
         self.engines[name].start(place, [], math.ceil(deadline - time.monotonic()))
         releases.make_current(place)
-        if driver and not wait_until(lambda: driver.takes_writes(releases.base, address), deadline):
+        if driver and not wait_until(lambda: driver.takes_writes(releases.base, address), deadline - time.monotonic()):
             raise MoveError(f"{name} has started, and takes no writes.")
 
     def driver_of(self, name: str) -> t.Any:

@@ -9,6 +9,7 @@ import time
 import typing as t
 
 from ...plugins.module_utils._base import docker
+from ...plugins.module_utils._base.times import wait_until
 from ...plugins.module_utils._host import address, moves, platform_lock
 from . import system
 from .link import Link
@@ -55,7 +56,7 @@ class Switch:
             self.record.save(phase=moves.SWITCHING, seconds={}, **stopped)
         self.check()
         system.turn_off(self.platform.units)
-        system.wait_until(lambda: not system.active("platform-job-*.service"), math.inf, 1)
+        wait_until(lambda: not system.active("platform-job-*.service"), math.inf, 1)
         self.link.copy(outermost(self.platform.kept))
         self.catch_up()
 

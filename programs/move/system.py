@@ -7,7 +7,6 @@ import contextlib
 import os
 import pathlib
 import subprocess
-import time
 import typing as t
 
 # These stay on both servers.
@@ -29,15 +28,6 @@ def run(*words: str, given: bytes = b"", timeout: float | None = None, accepted:
         cause = done.stderr.decode(errors="replace").strip()[-3000:]
         raise MoveError(cause or f"{words[0]} has ended with the status {done.returncode}.")
     return done.stdout
-
-
-def wait_until(holds: t.Callable[[], object], deadline: float, pause: float = 0.1) -> bool:
-    """``deadline`` is on the monotonic clock."""
-    while not holds():
-        if time.monotonic() > deadline:
-            return False
-        time.sleep(pause)
-    return True
 
 
 def units(patterns: t.Sequence[str], key: str, *values: str) -> list[str]:

@@ -10,8 +10,9 @@ import time
 
 from ...plugins.module_utils._base import files
 from ...plugins.module_utils._base.journal import Journal
+from ...plugins.module_utils._base.times import wait_until
 from ...plugins.module_utils._haproxy.client import SOCKET, Down, Haproxy, Server, parse_stat
-from .system import MoveError, wait_until
+from .system import MoveError
 
 SERVE, HOLD, FORWARD = "serve", "hold", "forward"
 # A WebSocket never ends by itself. A longer request still has its application's stop_seconds.
@@ -52,12 +53,11 @@ class Traffic:
         return sorted({name.partition("/")[0] for name, server in self.servers().items() if server.up})
 
     def drain(self) -> None:
-        deadline = time.monotonic() + DRAIN_SECONDS
-        wait_until(lambda: not any(server.sessions for server in self.servers().values()), deadline, 0.02)
+        wait_until(lambda: not any(server.sessions for server in self.servers().values()), DRAIN_SECONDS, 0.02)
 
     def wait_for(self, backends: list[str], deadline: float) -> None:
         def missing() -> list[str]:
             return [name for name in backends if name not in self.backends()]
 
-        if not wait_until(lambda: not missing(), deadline):
+        if not wait_until(lambda: not missing(), deadline - time.monotonic()):
             raise MoveError(f"The edge has found no healthy member of {', '.join(missing())} in time.")

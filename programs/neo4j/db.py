@@ -4,11 +4,11 @@
 from __future__ import annotations
 
 import re
-import socket
 import time
 import typing as t
 
 from ...plugins.module_utils._base import locks
+from ...plugins.module_utils._base.addresses import listens
 from ..backup_base.settings import Problem
 from ..ops_base.db_client import Client
 from ..ops_base.session import Refusal, docker
@@ -30,11 +30,8 @@ class Database:
     def primary(self) -> tuple[str, int]:
         """The first member that answers. In a cluster it need not be the leader."""
         for address in self.login.addresses:
-            try:
-                socket.create_connection((address, self.login.port), timeout=5).close()
-            except OSError:
-                continue
-            return address, self.login.port
+            if listens(address, self.login.port, 5):
+                return address, self.login.port
         raise Refusal("No member of Neo4j answers. Run `corrente status`.")
 
     def address(self) -> str:

@@ -10,13 +10,12 @@ follower is not looked for, which would take a login at the cluster: each run as
 
 from __future__ import annotations
 
-import contextlib
 import pathlib
 import random
-import socket
 import time
 import typing as t
 
+from ...plugins.module_utils._base.addresses import listens, split
 from ..backup_base.containers import Revived, Scratch, client, remove_client, wait
 from ..backup_base.order import TOLERANCE
 from ..backup_base.settings import Failure, Json
@@ -30,13 +29,6 @@ NEEDED = {"neo4j", "system"}
 PATIENCE = 7200.0  # seconds for a restore, which replays the transactions
 REPLAYS = False
 REACHED = "cypher-shell --address=bolt+ssc://{address}:7687 --username=neo4j"
-
-
-def listens(address: str) -> bool:
-    host, _separator, port = address.rpartition(":")
-    with contextlib.suppress(OSError), socket.create_connection((host.strip("[]"), int(port)), timeout=5):
-        return True
-    return False
 
 
 def admin(config: Json, home: pathlib.Path, *arguments: str) -> str:
@@ -85,7 +77,8 @@ def sizes(home: pathlib.Path) -> dict[str, int]:
 
 def collect(config: Json, _ca_file: str, home: pathlib.Path, previous: Json | None, now: float) -> Json:
     # The command fails where one of those that it is to ask does not answer, although it has a backup from another one.
-    members = [member for member in random.sample(config["members"], len(config["members"])) if listens(member)]
+    shuffled = random.sample(config["members"], len(config["members"]))
+    members = [member for member in shuffled if listens(*split(member), 5)]
     if not members:
         raise Failure("GONE", f"None of {', '.join(config['members'])} serves backups; the next one tries again.")
     # Artifacts are sorted by their dates, so none may stay from a clock that was ahead.
@@ -147,7 +140,7 @@ def revive(scratch: Scratch, config: Json, home: pathlib.Path, manifest: Json, _
 
     def started() -> bool:
         scratch.demand_running("neo4j")
-        return listens(f"{address}:7687")
+        return listens(address, 7687, 5)
 
     wait("the throw-away Neo4j has restored the graph", started, PATIENCE)
     return Revived(address, wrong, [])

@@ -10,9 +10,9 @@ import os
 import pathlib
 import signal
 import tempfile
-import time
 
 from ...plugins.module_utils._base import docker as engine
+from ...plugins.module_utils._base.times import wait_until
 from ..ops_base.session import Refusal, audit, docker, ignore_signals
 from . import releases
 from .members import PROXY, members
@@ -62,11 +62,8 @@ def attached(words: list[str], mark: str) -> int:
         return engine.start(*words, env={**os.environ, name: value}).wait()
     finally:
         ignore_signals()
-        deadline = time.monotonic() + STOP_SECONDS
-        remaining = signal_marked(mark, signal.SIGTERM)
-        while remaining and time.monotonic() < deadline:
-            time.sleep(0.1)
-            remaining = signal_marked(mark, 0)
+        if signal_marked(mark, signal.SIGTERM):
+            wait_until(lambda: not signal_marked(mark, 0), STOP_SECONDS)
         signal_marked(mark, signal.SIGKILL)
 
 

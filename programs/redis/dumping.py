@@ -16,6 +16,7 @@ import typing as t
 
 from redis import Redis, RedisError
 
+from ...plugins.module_utils._base.times import wait_until
 from ..backup_base.settings import Failure
 
 # Seconds for a replica to catch up, and for a member to begin the dump or to send more of it.
@@ -67,12 +68,9 @@ class Dump:
     def begin(self, master: Redis) -> None:
         """Returns once the dump has what the master had at the call, and gets no later writes. Raises Failure."""
         source(master, [] if self.member is master else [self.member])
-        forks, end = info(self.member, "stats")["total_forks"], time.monotonic() + SILENCE
+        forks = info(self.member, "stats")["total_forks"]
         self.connection.send_command("SYNC")
-        while info(self.member, "stats")["total_forks"] == forks:
-            if self.has_answered() or time.monotonic() > end:
-                return
-            time.sleep(POLL)
+        wait_until(lambda: info(self.member, "stats")["total_forks"] != forks or self.has_answered(), SILENCE, POLL)
 
     def has_answered(self) -> bool:
         """A member that refuses never forks. One that makes the replica wait sends empty lines."""

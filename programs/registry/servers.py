@@ -7,10 +7,10 @@ import contextlib
 import dataclasses
 import http.client
 import json
-import socket
 import ssl
 import typing as t
 
+from ...plugins.module_utils._base.addresses import listens
 from ...plugins.module_utils._base.web import FAILURES, basic
 from ...plugins.module_utils._images.client import Refusal, Repository, Result
 from ...plugins.module_utils._images.layouts import BLOCK
@@ -37,11 +37,7 @@ class Server:
         return f"{self.address}:{self.port}"
 
     def is_on(self) -> bool:
-        try:
-            socket.create_connection((self.address, self.port), CONNECT_SECONDS).close()
-        except OSError:
-            return False
-        return True
+        return listens(self.address, self.port, CONNECT_SECONDS)
 
     def repository(self, name: str) -> Repository:
         found = Repository(str(self), f"https://{self}", name, self.trust, lambda: self.login, True, self.timeout)

@@ -11,9 +11,9 @@ import argparse
 import json
 import logging
 import pathlib
-import time
 
 from ...plugins.module_utils._base import files
+from ...plugins.module_utils._base.times import wait_until
 from .engine import Engine
 from .fence import Fence
 
@@ -38,9 +38,7 @@ def keep_stopped(fence: Fence, data_root: str) -> None:
 
 def main(arguments: argparse.Namespace) -> None:
     fence = Fence(files.read_json(arguments.settings), Engine())
-    deadline = time.monotonic() + ASKING_SECONDS
-    while not (has_majority := fence.learn()) and time.monotonic() < deadline:
-        time.sleep(0.5)
+    has_majority = wait_until(fence.learn, ASKING_SECONDS, 0.5)
     if fence.copy:
         keep_stopped(fence, files.read_json(DAEMON_SETTINGS, {}).get("data-root", "/var/lib/docker"))
         fence.hold_singletons(has_majority)

@@ -47,6 +47,15 @@ def names_of(members: t.Mapping[str, str]) -> dict[str, str]:
     return names
 
 
+def listens(host: str, port: int, timeout: float) -> bool:
+    """Returns whether a TCP connection can be opened."""
+    try:
+        socket.create_connection((host, port), timeout).close()
+    except OSError:
+        return False
+    return True
+
+
 def is_refused(error: BaseException | None) -> bool:
     """Whether nothing listens at the address. Clients wrap the system's error, and word it as they like."""
     while error is not None and not isinstance(error, ConnectionRefusedError):

@@ -9,6 +9,8 @@ import datetime
 import time
 import typing as t
 
+Answer = t.TypeVar("Answer")
+
 
 def iso(moment: float) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(moment))
@@ -24,9 +26,19 @@ def nanoseconds(stamp: str) -> int:
     return int(datetime.datetime.fromisoformat(f"{whole}+00:00").timestamp()) * 10**9 + int(fraction.ljust(9, "0"))
 
 
+def wait_until(
+    question: t.Callable[[], Answer],
+    seconds: float,
+    interval: float = 0.1,
+    done: t.Callable[[Answer], object] = bool,
+) -> Answer:
+    """Polls until an answer is ``done``, by default true, or the time is up. Returns the last answer."""
+    deadline = time.monotonic() + seconds
+    while not done(answer := question()) and time.monotonic() < deadline:
+        time.sleep(interval)
+    return answer
+
+
 def still_missing(missing: t.Callable[[], str], seconds: float, interval: float) -> str:
     """Polls until nothing is missing. Returns what is missing when the time is up."""
-    deadline = time.monotonic() + seconds
-    while (text := missing()) and time.monotonic() < deadline:
-        time.sleep(interval)
-    return text
+    return wait_until(missing, seconds, interval, lambda text: not text)

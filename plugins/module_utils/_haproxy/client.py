@@ -12,11 +12,11 @@ import csv
 import dataclasses
 import os
 import socket
-import time
 import typing as t
 
 from .._base.files import sync_directory
 from .._base.journal import Journal
+from .._base.times import wait_until
 from .._base.tree import ROOT, TreeFile, read_file, write_file
 
 SOCKET = "edge/run/haproxy/admin.sock"
@@ -145,12 +145,7 @@ class Haproxy:
 
     def wait(self, done: t.Callable[[dict[str, Server]], bool], timeout: float) -> dict[str, Server]:
         """Look until ``done`` or until ``timeout`` seconds have passed; returns what was seen last."""
-        end = time.monotonic() + timeout
-        while True:
-            seen = self.servers()
-            if done(seen) or time.monotonic() >= end:
-                return seen
-            time.sleep(PAUSE)
+        return wait_until(self.servers, timeout, PAUSE, done)
 
     def admit(self, server: str) -> None:
         """Counts its checks as passed. They go on, and take it out again if they fail."""

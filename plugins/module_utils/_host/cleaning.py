@@ -10,13 +10,14 @@ import json
 import pathlib
 import re
 import shutil
-import socket
 import subprocess
 import time
 import typing as t
 
 from .._base import docker, files
+from .._base.addresses import listens
 from .._base.files import Json
+from .._base.times import wait_until
 from .._release.on_disk import Releases
 from . import unused_images
 from .deployments import directory_of
@@ -90,11 +91,7 @@ class Registry:
         finally:
             run("systemctl", "start", UNIT)
             host, _colon, port = self.settings["addr"].rpartition(":")
-            deadline = time.monotonic() + START_SECONDS
-            while time.monotonic() < deadline:
-                with contextlib.suppress(OSError), socket.create_connection((host, int(port)), 1):
-                    break
-                time.sleep(0.02)
+            wait_until(lambda: listens(host, int(port), 1), START_SECONDS, 0.02)
 
 
 def run(*words: str) -> None:

@@ -21,7 +21,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule, missing_required_lib
 
-from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, web
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import addresses, times, web
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.module import MEMBERS
 
 try:
@@ -203,13 +203,10 @@ def cluster_of(module: AnsibleModule) -> Cluster:
 
 
 def wait_until(question: t.Callable[[], t.Any], timeout: float, interval: float = 0.5) -> t.Any:
-    """The first answer that is true, or the last one. A server that does not answer says no."""
-    end = time.monotonic() + timeout
-    while True:
-        try:
-            answer = question()
-        except ClusterError:
-            answer = None
-        if answer or time.monotonic() >= end:
-            return answer
-        time.sleep(interval)
+    """Polls until an answer is true, and returns the last one. A server that does not answer says no."""
+
+    def answer() -> t.Any:
+        with contextlib.suppress(ClusterError):
+            return question()
+
+    return times.wait_until(answer, timeout, interval)

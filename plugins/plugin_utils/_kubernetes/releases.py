@@ -18,6 +18,7 @@ import shlex
 import time
 import typing as t
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import wait_until
 from ansible_collections.novacorrente.platform.plugins.module_utils._gate.contract import FAIL
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes import gate
 from ansible_collections.novacorrente.platform.plugins.module_utils._kubernetes.client import (
@@ -384,11 +385,8 @@ class Member:
             self.api.delete(*key_of(item))
         labels = {**owned_by(self.cluster), LABEL_APP: self.name}
         graces = [pod["spec"]["terminationGracePeriodSeconds"] for pod in self.api.find("Pod", labels)]
-        deadline = time.monotonic() + 120 + max(graces, default=0)
-        while self.api.find("Pod", labels):
-            if time.monotonic() > deadline:
-                raise ClusterError(REFUSED, "its pods have not stopped. Check their nodes, and run again")
-            time.sleep(1)
+        if not wait_until(lambda: not self.api.find("Pod", labels), 120 + max(graces, default=0), 1):
+            raise ClusterError(REFUSED, "its pods have not stopped. Check their nodes, and run again")
 
     def stop(self) -> Result:
         """Ends all pods for a restore. The Service keeps its address, and the next switch makes the rest again."""

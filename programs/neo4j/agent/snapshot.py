@@ -16,6 +16,7 @@ import signal
 import time
 import typing as t
 
+from ....plugins.module_utils._base.times import wait_until
 from ...backup_base.settings import Problem
 from .transfer import PARTS, demand_room, files, listing, remove_others
 
@@ -88,11 +89,8 @@ def paused(pid: int, seconds: float) -> t.Iterator[None]:
             os._exit(0)
     os.close(reader)
     try:
-        end = time.monotonic() + seconds
-        while not is_paused(pid):
-            if time.monotonic() > end:
-                raise late
-            time.sleep(0.002)
+        if not wait_until(lambda: is_paused(pid), seconds, 0.002):
+            raise late
         yield
         if not is_paused(pid):
             raise late

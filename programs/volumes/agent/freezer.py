@@ -16,6 +16,7 @@ import time
 import typing as t
 
 from ....plugins.module_utils._base.locks import locked
+from ....plugins.module_utils._base.times import wait_until
 from ...backup_base.settings import Problem
 
 GROUPS = pathlib.Path("/sys/fs/cgroup")
@@ -90,10 +91,8 @@ def paused(controls: t.Sequence[pathlib.Path], seconds: float, state: pathlib.Pa
             guard(own, reader, seconds)
         os.close(reader)
         try:
-            while not all(map(is_paused, controls)):
-                if time.monotonic() > deadline:
-                    raise TimeoutError
-                time.sleep(0.002)
+            if not wait_until(lambda: all(map(is_paused, controls)), deadline - time.monotonic(), 0.002):
+                raise TimeoutError
             yield
             if not all(map(is_paused, controls)):
                 raise TimeoutError

@@ -83,7 +83,7 @@ class Vendor:
 def vendor(monkeypatch: pytest.MonkeyPatch) -> Vendor:
     found = Vendor()
     monkeypatch.setattr(part("neo4j.enterprise"), "admin", found)
-    monkeypatch.setattr(part("neo4j.enterprise"), "listens", lambda address: address != "gone:6362")
+    monkeypatch.setattr(part("neo4j.enterprise"), "listens", lambda *place: place[:2] != ("gone", 6362))
     return found
 
 
