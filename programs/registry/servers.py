@@ -3,9 +3,7 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
-import http.client
 import json
 import ssl
 import typing as t
@@ -66,19 +64,16 @@ class Server:
 
     def blocks(self, name: str, digest: str) -> t.Iterator[bytes]:
         """A blob may be larger than the memory."""
-        connection = http.client.HTTPSConnection(self.address, self.port, timeout=self.timeout, context=self.trust)
-        with contextlib.closing(connection):
-            try:
-                connection.request("GET", f"/v2/{name}/blobs/{digest}", headers=basic(*self.login))
-                answer = connection.getresponse()
+        try:
+            with self.repository(name).opened("GET", f"blobs/{digest}") as answer:
                 if answer.status != 200:
                     raise Refusal(f"the registry {self} answers HTTP {answer.status} for {digest}", answer.status)
                 while block := answer.read(BLOCK):
                     yield block
                 if answer.length:
                     raise Refusal(f"the registry {self} has sent only a part of {digest}")
-            except FAILURES as error:
-                raise Refusal(f"the registry {self} does not answer ({error})") from None
+        except FAILURES as error:
+            raise Refusal(f"the registry {self} does not answer ({error})") from None
 
 
 def unless_absent(question: t.Callable[[], Result]) -> Result | None:

@@ -9,7 +9,6 @@ import base64
 import contextlib
 import dataclasses
 import functools
-import http.client
 import json
 import os
 import re
@@ -22,7 +21,7 @@ import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import tunnel
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
-from ansible_collections.novacorrente.platform.plugins.module_utils._images.client import MANIFEST_TYPES, Repository
+from ansible_collections.novacorrente.platform.plugins.module_utils._images.client import Repository
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.errors import ImageError
 from ansible_collections.novacorrente.platform.plugins.module_utils._images.layouts import Stored
 
@@ -118,8 +117,7 @@ class RegistryImages:
 
     def missing(self) -> list[Image]:
         """The images whose manifest the registry does not hold."""
-        context = ssl.create_default_context(cadata=self.ca)
-        held = together({image: functools.partial(self.holds, image, context) for image in self.images}, limit=8)
+        held = together({image: functools.partial(self.holds, image) for image in self.images}, limit=8)
         return [image for image, there in held.items() if not there]
 
     def check_tags(self, missing: list[Image]) -> None:
@@ -127,22 +125,23 @@ class RegistryImages:
             repository = f"{self.registry}/{image.name}"
             spellings = {f"{repository}:{image.tag}", *([repository] if image.tag == "latest" else [])}
             is_used = not spellings.isdisjoint(self.module.params["in_use"])
-            if is_used and self.holds(image, ssl.create_default_context(cadata=self.ca), image.tag):
+            if is_used and self.holds(image, image.tag):
                 raise RegistryError(f"registry_images would move the tag {repository}:{image.tag}, which an application uses. Give {image.digest} a new tag.")
 
-    def ask(self, method: str, path: str, context: ssl.SSLContext) -> tuple[int, bytes]:
-        reached = tunnel.reachable(self.registry, checks=True)
-        connection = http.client.HTTPSConnection(reached, timeout=self.module.params["timeout"], context=context)
-        try:
-            headers = {"Accept": ", ".join(MANIFEST_TYPES), "Authorization": f"Basic {self.token}"}
-            connection.request(method, f"/v2/{path}", headers=headers)
-            answer = connection.getresponse()
-            return answer.status, answer.read()
-        finally:
-            connection.close()
+    @functools.cached_property
+    def trust(self) -> ssl.SSLContext:
+        return ssl.create_default_context(cadata=self.ca)
 
-    def holds(self, image: Image, context: ssl.SSLContext, tag: str = "") -> bool:
-        status, _body = self.ask("HEAD", f"{image.name}/manifests/{tag or image.digest}", context)
+    def repository(self, image: Image, reached: str, timeout: float) -> Repository:
+        login = self.module.params["username"], self.module.params["password"]
+        found = Repository(self.registry, f"https://{reached}", image.name, self.trust, lambda: login, True, timeout)
+        found.authorization = {"Authorization": f"Basic {self.token}"}
+        return found
+
+    def holds(self, image: Image, tag: str = "") -> bool:
+        repository = self.repository(image, tunnel.reachable(self.registry, checks=True), self.module.params["timeout"])
+        with repository.opened("HEAD", f"manifests/{tag or image.digest}") as answer:
+            status = answer.status
         if status in (401, 403):
             if self.module.check_mode:  # a new password reaches the registry by the real run
                 return False
@@ -162,14 +161,11 @@ class RegistryImages:
 
     def push(self, images: list[Image], holders: dict[str, str]) -> None:
         """From OCI layouts."""
-        params, context = self.module.params, ssl.create_default_context(cadata=self.ca)
-        origin = f"https://{tunnel.reachable(self.registry)}"
-        login = params["username"], params["password"]
+        seconds = self.module.params["copy_timeout"]
         for image in images:
             self.announce(image)
-            limits = min(params["copy_timeout"], 300), time.monotonic() + params["copy_timeout"]
-            repository = Repository(self.registry, origin, image.name, context, lambda: login, True, *limits)
-            repository.authorization = {"Authorization": f"Basic {self.token}"}
+            repository = self.repository(image, tunnel.reachable(self.registry), min(seconds, 300))
+            repository.deadline = time.monotonic() + seconds
             try:
                 stored = Stored(image.source)
                 repository.push(stored, [image.tag], holders)
@@ -201,9 +197,8 @@ class RegistryImages:
                 self.copy_one(image, copy_command(skopeo, image, registry, auth_file, cert_dir, self.module.params["source_authfile"], preserves))
 
     def check_digests(self, images: list[Image]) -> None:
-        context = ssl.create_default_context(cadata=self.ca)
         for image in images:
-            if not self.holds(image, context):
+            if not self.holds(image):
                 raise RegistryError(
                     f"{image.source} was copied to {self.registry}/{image.name}:{image.tag}, but its digest is not {image.digest}. "
                     "Give the digest of what the source holds now, or the source that has this digest."

@@ -9,6 +9,7 @@ import contextlib
 import dataclasses
 import email.message
 import functools
+import http.client
 import json
 import math
 import pathlib
@@ -20,6 +21,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 
+from .._base import addresses, web
 from .._base.parallel import together
 from .._base.web import FAILURES, LARGEST, basic
 from .errors import ImageError
@@ -114,6 +116,12 @@ class Repository:
         except FAILURES as error:
             cause = getattr(error, "reason", None) or error
             raise Refusal(f"the registry {self.registry} does not answer ({cause})") from None
+
+    def opened(self, method: str, path: str) -> t.ContextManager[http.client.HTTPResponse]:
+        """Asks once over TLS, without a proxy or a redirect, and leaves the answer unread. Raises one of FAILURES."""
+        host, port = addresses.split(self.origin.partition("//")[2], 443)
+        headers = {"Accept": ", ".join(MANIFEST_TYPES), **self.authorization}
+        return web.request(host, port, f"/v2/{self.name}/{path}", self.trust, headers, None, self.timeout, method)
 
     def token(self, fields: t.Mapping[str, str], login: Login) -> str:
         """Empty if the service refuses the login."""

@@ -19,14 +19,15 @@ from plays import NOWHERE, run_playbook, write_files
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.registry import Image, RegistryError, RegistryImages, beside_proxy, copy_command
 
-HELD, MISSING, BROKEN = (f"sha256:{letter * 64}" for letter in "abc")
-ANSWERS = {HELD: 200, MISSING: 404, BROKEN: 500, "latest": 200, "1": 200, "2": 404}
+HELD, MISSING, BROKEN, MOVED = (f"sha256:{letter * 64}" for letter in "abcd")
+ANSWERS = {HELD: 200, MISSING: 404, BROKEN: 500, MOVED: 302, "latest": 200, "1": 200, "2": 404}
 
 
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_HEAD(self) -> None:
         right = self.headers["Authorization"] == "Basic " + base64.b64encode(b"platform:right").decode()
         self.send_response(ANSWERS[self.path.rpartition("/")[2]] if right else 401)
+        self.send_header("Location", HELD)
         self.end_headers()
 
     def log_message(self, *args: t.Any) -> None:
@@ -92,6 +93,11 @@ def test_answers_of_another_kind_are_errors(registry: tuple[str, str], digests: 
     with pytest.raises(RegistryError, match=message) as caught:
         images(registry, *digests, **params).run()
     assert "wrong" not in str(caught.value)
+
+
+def test_a_redirect_is_not_followed(registry: tuple[str, str]):
+    with pytest.raises(RegistryError, match="HTTP 302"):
+        images(registry, MOVED).run()
 
 
 def test_a_registry_that_is_not_there_counts_as_empty_in_check_mode_only(registry: tuple[str, str]):
