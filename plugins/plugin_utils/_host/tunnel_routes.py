@@ -61,7 +61,7 @@ def redirects_of(registry: str, own: t.Mapping[str, str], off: t.Container[str])
     # A name for another address is the user's own load balancer.
     if not present or present[0] == first or ipv4(name) != first:
         return {}
-    return dict.fromkeys([registry, f"{first}:{port}"], f"{present[0]}:{port}")
+    return {f"{first}:{port}": f"{present[0]}:{port}"}
 
 
 def routes_file(inventory: Inventory, catalog: Catalog) -> str:

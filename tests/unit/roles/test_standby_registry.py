@@ -35,6 +35,11 @@ def test_the_controller_is_redirected_only_from_a_first_host_that_is_off(
     assert tunnel_routes.redirects_of(registry, OWN, off) == expected
 
 
+def test_a_registry_with_a_name_is_redirected_by_its_address(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(tunnel_routes, "ipv4", {"registry.example.org": OWN["a"]}.get)
+    assert tunnel_routes.redirects_of("registry.example.org:5000", OWN, ["a"]) == {"192.0.2.1:5000": "192.0.2.2:5000"}
+
+
 @pytest.mark.parametrize(
     ("size", "free", "total", "expected"),
     [(1, 2, 100, True), (2, 2, 100, False), (0.1, 0.7, 5, True), (0.3, 0.7, 5, False)],
