@@ -6,26 +6,10 @@ from __future__ import annotations
 import ipaddress
 import re
 import typing as t
+from typing import Annotated
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
-
-
-class Route(t.TypedDict):
-    """``redirect`` is a host name, or a URL or path that replaces the whole of the request's."""
-
-    host: str
-    path: str
-    redirect: str
-    strip: bool
-    login: bool
-    passwords: bool
-    hidden: bool
-    exact: bool
-    # The networks whose clients it admits. Empty for everybody.
-    allow: list[str]
-    # 0 for the application's key `port`.
-    port: int
 
 
 class Content(t.TypedDict, total=False):
@@ -83,18 +67,24 @@ def networks(value: t.Any) -> list[str]:
     return sorted(set(v.list_of(network)(value)))
 
 
-KEYS = v.record(
-    host=(host_name, ""),
-    path=(path_of, "/"),
-    redirect=(TARGET, ""),
-    strip=(v.boolean, False),
-    login=(v.boolean, False),
-    passwords=(v.boolean, False),
-    hidden=(v.boolean, False),
-    exact=(v.boolean, False),
-    allow=(networks, []),
-    port=(v.port, 0),
-)
+class Route(t.TypedDict):
+    """``redirect`` is a host name, or a URL or path that replaces the whole of the request's."""
+
+    host: Annotated[str, host_name, ""]
+    path: Annotated[str, path_of, "/"]
+    redirect: Annotated[str, TARGET, ""]
+    strip: Annotated[bool, v.boolean, False]
+    login: Annotated[bool, v.boolean, False]
+    passwords: Annotated[bool, v.boolean, False]
+    hidden: Annotated[bool, v.boolean, False]
+    exact: Annotated[bool, v.boolean, False]
+    # The networks whose clients it admits. Empty for everybody.
+    allow: Annotated[list[str], networks, []]
+    # 0 for the application's key `port`.
+    port: Annotated[int, v.port, 0]
+
+
+KEYS = v.record(**v.keys_of(Route))
 
 
 def route(value: t.Any) -> Route:

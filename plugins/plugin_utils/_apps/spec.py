@@ -7,6 +7,7 @@ import copy
 import re
 import typing as t
 import zlib
+from typing import Annotated
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import (
     build,
@@ -35,101 +36,14 @@ NAME = re.compile(r"(?=.{1,32}$)[a-z][a-z0-9]*([-_][a-z0-9]+)*")
 FIRST_PORT, PORT_PAIRS = 15000, 5500
 VARIABLE = v.matching(r"[A-Za-z_][A-Za-z0-9_]*", "a name of letters, digits and underscores")
 USER_NAME = v.matching(r"[A-Za-z0-9_][\w.@-]{0,63}", "a user name of letters, digits and ._@-")
+PASSWORD = v.matching(r"(?s).+", "a password")
+FIRST_NAME = v.matching(NAME.pattern, "the name that the application had at first")
+UNSAFE_PART = v.matching(r"[\w.-]+", "the name of a variable or a service, command or entrypoint")
+CAPABILITY = v.matching(r"(?!ALL$)[A-Z_]+", "one Linux capability, such as NET_RAW")
 # Each runs in a container of its own at one step of a rollout.
 STEP_COMMANDS = ("smoke_test", "after_deploy", "before_rollback", "after_restore")
 COMMANDS = ("command", "entrypoint", "before_deploy", "health_command", *STEP_COMMANDS)
 DAY = 86400
-
-
-class Application(t.TypedDict):
-    """Holds an application with all defaults. KEYS has the keys of its entry, and `parse` adds the others."""
-
-    image: str  # None if it is not read, or not built yet
-    build: dict[str, t.Any] | None
-    extends: str
-    update: str
-    hosts: str
-    kubernetes: dict[str, t.Any] | None
-    command: list[str] | None
-    entrypoint: list[str] | None
-    env: dict[str, str]
-    secrets: dict[str, str]
-    secret_files: dict[str, str]
-    files: dict[str, t.Any]
-    uses: dict[str, dict[str, t.Any]]
-    data_name: str
-    before_deploy: list[str] | None
-    before_deploy_seconds: int
-    smoke_test: list[str] | None
-    after_deploy: list[str] | None
-    before_rollback: list[str] | None
-    after_restore: list[str] | None
-    test_release: dict[str, t.Any]
-    copies: dict[str, t.Any]
-    schedule: str
-    time_zone: str
-    once: bool
-    singleton: bool
-    stateful: dict[str, int]
-    port: int
-    ports: list[int]
-    aliases: list[str]
-    protocol: str
-    health: str
-    health_port: int
-    health_command: list[str] | None
-    health_command_seconds: int | None
-    routes: list[routes.Route]
-    logins: dict[str, str]
-    tcp_ports: dict[int, int]
-    accept_unsafe: list[str]
-    sticky: str
-    maintenance: bool
-    retry: bool
-    assets: bool
-    probe: list[dict[str, str]] | None
-    probe_session: dict[str, t.Any] | None
-    changed_pages: list[str]
-    security_headers: str
-    metrics: str
-    metrics_port: int
-    alerts: list[dict[str, t.Any]]
-    dashboard: dict[str, t.Any] | None
-    max_body_mib: int
-    drain_seconds: int
-    host_port: int | None
-    timeout_seconds: int
-    stop_seconds: int
-    drain_first: bool
-    strategy: str
-    order: int
-    replicas: int
-    memory_mib: int
-    cpus: float
-    user: str
-    allow_root: bool
-    read_only: bool
-    writable: list[str]
-    scratch_mib: int | None
-    volumes: dict[str, volumes.Volume]
-    capabilities: list[str]
-    name: str
-    unread: list[str]
-    external: dict[str, external.Service]
-    follows_host: bool
-    kind: str
-    slots: dict[str, int]
-    starts_first: bool
-    requests: list[routes.Request]
-    smoke: list[routes.Request]
-    has_session: bool
-    states_singleton: bool
-    host_name: str
-    called: bool
-    migrates: bool
-    step_commands: list[str]
-    names: list[str]
-    proxy_memory_mib: t.NotRequired[int]
 
 
 class Key(t.NamedTuple):
@@ -165,74 +79,99 @@ def time_zone(value: t.Any) -> str:
     return name
 
 
-KEYS: dict[str, Key] = {
-    "image": Key(v.matching(r"\S+", "an image, such as registry.example.org/team/backend:1.4.2")),
-    "build": Key(build.read),
-    "extends": Key(v.matching(NAME.pattern, "the name of another entry"), "", shapes=True),
-    "update": Key(update_policy, "patch"),
-    "hosts": Key(v.matching(r"[\w.-]+", "the name of an inventory group"), shapes=True),
-    "kubernetes": Key(target.target, shapes=True),
-    "command": Key(words.command),
-    "entrypoint": Key(words.command),
-    "env": Key(copy_keys.ENV, {}),
-    "secrets": Key(v.dict_of(VARIABLE, v.argument), {}, secret=True),
-    "secret_files": Key(v.dict_of(v.file_name, v.text), {}, secret=True),
-    "files": Key(v.dict_of(v.container_path, v.mounted_file), {}, secret=True),
-    "uses": Key(external.own_uses, {}, shapes=True),
-    "data_name": Key(v.matching(NAME.pattern, "the name that the application had at first"), "", shapes=True),
-    "before_deploy": Key(words.command),
-    "before_deploy_seconds": Key(v.number(1, DAY), 1800),
-    **dict.fromkeys(STEP_COMMANDS, Key(words.command)),
-    "test_release": Key(copy_keys.test_release, copy_keys.test_release(False), shapes=True),
-    "copies": Key(copy_keys.COPIES, copy_keys.COPIES({}), secret=True),
-    "schedule": Key(v.schedule, "", shapes=True),
-    "time_zone": Key(time_zone, ""),
-    "once": Key(v.boolean, False, shapes=True),
-    "singleton": Key(v.boolean, False, shapes=True),
-    "stateful": Key(service_keys.stateful, {}, shapes=True),
-    "port": Key(v.port, 0, shapes=True),
-    "ports": Key(service_keys.ports, [], shapes=True),
-    "aliases": Key(v.list_of(service_keys.ALIAS), [], shapes=True, web=True),
-    "protocol": Key(v.one_of("http", "grpc"), "http", shapes=True, web=True),
-    "health": Key(v.request_path, "", shapes=True, web=True),
-    "health_port": Key(v.port, 0, shapes=True, web=True),
-    "health_command": Key(words.command),
-    "health_command_seconds": Key(v.number(1, 120)),
-    "routes": Key(v.list_of(routes.route), [], shapes=True, web=True),
-    "logins": Key(v.dict_of(USER_NAME, v.matching(r"(?s).+", "a password")), {}, web=True, secret=True),
-    "tcp_ports": Key(v.tcp_ports, {}, shapes=True, web=True),
-    "accept_unsafe": Key(v.list_of(v.matching(r"[\w.-]+", "the name of a variable or a service, command or entrypoint")), []),
-    "sticky": Key(sticky, "", shapes=True, web=True),
-    "maintenance": Key(v.boolean, False, shapes=True, web=True),
-    "retry": Key(v.boolean, True, shapes=True, web=True),
-    "assets": Key(v.boolean, True, shapes=True, web=True),
-    "probe": Key(v.list_of(probe.entry), shapes=True, web=True),
-    "probe_session": Key(probe_session.read, web=True, secret=True),
-    "changed_pages": Key(copy_keys.PATHS, [], web=True),
-    "security_headers": Key(v.one_of("own", "api"), "own", shapes=True, web=True),
-    "metrics": Key(v.request_path, "", shapes=True, web=True),
-    "metrics_port": Key(v.port, 0, shapes=True),
-    "alerts": Key(v.list_of(monitoring_keys.rule), [], shapes=True),
-    "dashboard": Key(monitoring_keys.DASHBOARD, shapes=True),
-    "max_body_mib": Key(v.number(1, 102400), 0, shapes=True, web=True),
-    "drain_seconds": Key(v.number(1, 3600), 30, web=True),
-    "host_port": Key(v.number(1024, 65534, int), shapes=True, web=True),
-    "timeout_seconds": Key(v.number(1, 7 * DAY), shapes=True),
-    "stop_seconds": Key(v.number(1, DAY)),
-    "drain_first": Key(v.boolean, False, shapes=True),
-    "strategy": Key(v.one_of("start_first", "stop_first"), "start_first", shapes=True),
-    "order": Key(v.number(0, 9), 0, shapes=True),
-    "replicas": Key(v.number(1, 32), 1, shapes=True),
-    "memory_mib": Key(v.number(8, 1048576), 512, shapes=True),
-    "cpus": Key(v.number(0.01, 1024, float), 1.0),
-    "user": Key(v.matching(r"[\w.-]+(:[\w.-]+)?", "root, a user of the image, or uid[:gid]"), ""),
-    "allow_root": Key(v.boolean, False),
-    "read_only": Key(v.boolean, True),
-    "writable": Key(v.list_of(v.container_path), []),
-    "scratch_mib": Key(v.number(1, 1048576)),
-    "volumes": Key(v.dict_of(v.file_name, volumes.volume), {}),
-    "capabilities": Key(v.list_of(v.matching(r"(?!ALL$)[A-Z_]+", "one Linux capability, such as NET_RAW")), []),
-}
+class Application(t.TypedDict):
+    """Holds an application with all defaults. Its entry has the keys with a Key, and `parse` adds the others."""
+
+    # None if it is not read, or not built yet.
+    image: Annotated[str, Key(v.matching(r"\S+", "an image, such as registry.example.org/team/backend:1.4.2"))]
+    build: Annotated[dict[str, t.Any] | None, Key(build.read)]
+    extends: Annotated[str, Key(v.matching(NAME.pattern, "the name of another entry"), "", shapes=True)]
+    update: Annotated[str, Key(update_policy, "patch")]
+    hosts: Annotated[str, Key(v.matching(r"[\w.-]+", "the name of an inventory group"), shapes=True)]
+    kubernetes: Annotated[dict[str, t.Any] | None, Key(target.target, shapes=True)]
+    command: Annotated[list[str] | None, Key(words.command)]
+    entrypoint: Annotated[list[str] | None, Key(words.command)]
+    env: Annotated[dict[str, str], Key(copy_keys.ENV, {})]
+    secrets: Annotated[dict[str, str], Key(v.dict_of(VARIABLE, v.argument), {}, secret=True)]
+    secret_files: Annotated[dict[str, str], Key(v.dict_of(v.file_name, v.text), {}, secret=True)]
+    files: Annotated[dict[str, t.Any], Key(v.dict_of(v.container_path, v.mounted_file), {}, secret=True)]
+    uses: Annotated[dict[str, dict[str, t.Any]], Key(external.own_uses, {}, shapes=True)]
+    data_name: Annotated[str, Key(FIRST_NAME, "", shapes=True)]
+    before_deploy: Annotated[list[str] | None, Key(words.command)]
+    before_deploy_seconds: Annotated[int, Key(v.number(1, DAY), 1800)]
+    smoke_test: Annotated[list[str] | None, Key(words.command)]
+    after_deploy: Annotated[list[str] | None, Key(words.command)]
+    before_rollback: Annotated[list[str] | None, Key(words.command)]
+    after_restore: Annotated[list[str] | None, Key(words.command)]
+    test_release: Annotated[dict[str, t.Any], Key(copy_keys.test_release, copy_keys.test_release(False), shapes=True)]
+    copies: Annotated[dict[str, t.Any], Key(copy_keys.COPIES, copy_keys.COPIES({}), secret=True)]
+    schedule: Annotated[str, Key(v.schedule, "", shapes=True)]
+    time_zone: Annotated[str, Key(time_zone, "")]
+    once: Annotated[bool, Key(v.boolean, False, shapes=True)]
+    singleton: Annotated[bool, Key(v.boolean, False, shapes=True)]
+    stateful: Annotated[dict[str, int], Key(service_keys.stateful, {}, shapes=True)]
+    port: Annotated[int, Key(v.port, 0, shapes=True)]
+    ports: Annotated[list[int], Key(service_keys.ports, [], shapes=True)]
+    aliases: Annotated[list[str], Key(v.list_of(service_keys.ALIAS), [], shapes=True, web=True)]
+    protocol: Annotated[str, Key(v.one_of("http", "grpc"), "http", shapes=True, web=True)]
+    health: Annotated[str, Key(v.request_path, "", shapes=True, web=True)]
+    health_port: Annotated[int, Key(v.port, 0, shapes=True, web=True)]
+    health_command: Annotated[list[str] | None, Key(words.command)]
+    health_command_seconds: Annotated[int | None, Key(v.number(1, 120))]
+    routes: Annotated[list[routes.Route], Key(v.list_of(routes.route), [], shapes=True, web=True)]
+    logins: Annotated[dict[str, str], Key(v.dict_of(USER_NAME, PASSWORD), {}, web=True, secret=True)]
+    tcp_ports: Annotated[dict[int, int], Key(v.tcp_ports, {}, shapes=True, web=True)]
+    accept_unsafe: Annotated[list[str], Key(v.list_of(UNSAFE_PART), [])]
+    sticky: Annotated[str, Key(sticky, "", shapes=True, web=True)]
+    maintenance: Annotated[bool, Key(v.boolean, False, shapes=True, web=True)]
+    retry: Annotated[bool, Key(v.boolean, True, shapes=True, web=True)]
+    assets: Annotated[bool, Key(v.boolean, True, shapes=True, web=True)]
+    probe: Annotated[list[dict[str, str]] | None, Key(v.list_of(probe.entry), shapes=True, web=True)]
+    probe_session: Annotated[dict[str, t.Any] | None, Key(probe_session.read, web=True, secret=True)]
+    changed_pages: Annotated[list[str], Key(copy_keys.PATHS, [], web=True)]
+    security_headers: Annotated[str, Key(v.one_of("own", "api"), "own", shapes=True, web=True)]
+    metrics: Annotated[str, Key(v.request_path, "", shapes=True, web=True)]
+    metrics_port: Annotated[int, Key(v.port, 0, shapes=True)]
+    alerts: Annotated[list[dict[str, t.Any]], Key(v.list_of(monitoring_keys.rule), [], shapes=True)]
+    dashboard: Annotated[dict[str, t.Any] | None, Key(monitoring_keys.DASHBOARD, shapes=True)]
+    max_body_mib: Annotated[int, Key(v.number(1, 102400), 0, shapes=True, web=True)]
+    drain_seconds: Annotated[int, Key(v.number(1, 3600), 30, web=True)]
+    host_port: Annotated[int | None, Key(v.number(1024, 65534, int), shapes=True, web=True)]
+    timeout_seconds: Annotated[int, Key(v.number(1, 7 * DAY), shapes=True)]
+    stop_seconds: Annotated[int, Key(v.number(1, DAY))]
+    drain_first: Annotated[bool, Key(v.boolean, False, shapes=True)]
+    strategy: Annotated[str, Key(v.one_of("start_first", "stop_first"), "start_first", shapes=True)]
+    order: Annotated[int, Key(v.number(0, 9), 0, shapes=True)]
+    replicas: Annotated[int, Key(v.number(1, 32), 1, shapes=True)]
+    memory_mib: Annotated[int, Key(v.number(8, 1048576), 512, shapes=True)]
+    cpus: Annotated[float, Key(v.number(0.01, 1024, float), 1.0)]
+    user: Annotated[str, Key(v.matching(r"[\w.-]+(:[\w.-]+)?", "root, a user of the image, or uid[:gid]"), "")]
+    allow_root: Annotated[bool, Key(v.boolean, False)]
+    read_only: Annotated[bool, Key(v.boolean, True)]
+    writable: Annotated[list[str], Key(v.list_of(v.container_path), [])]
+    scratch_mib: Annotated[int | None, Key(v.number(1, 1048576))]
+    volumes: Annotated[dict[str, volumes.Volume], Key(v.dict_of(v.file_name, volumes.volume), {})]
+    capabilities: Annotated[list[str], Key(v.list_of(CAPABILITY), [])]
+    name: str
+    unread: list[str]
+    external: dict[str, external.Service]
+    follows_host: bool
+    kind: str
+    slots: dict[str, int]
+    starts_first: bool
+    requests: list[routes.Request]
+    smoke: list[routes.Request]
+    has_session: bool
+    states_singleton: bool
+    host_name: str
+    called: bool
+    migrates: bool
+    step_commands: list[str]
+    names: list[str]
+    proxy_memory_mib: t.NotRequired[int]
+
+
+KEYS: dict[str, Key] = {name: key for name, (key,) in v.keys_of(Application).items()}
 SHAPING = frozenset(name for name, key in KEYS.items() if key.shapes)
 # Keys whose values no message, fact or template gets.
 HIDDEN = frozenset({"env", *(name for name, key in KEYS.items() if key.secret)})

@@ -7,6 +7,7 @@ import contextlib
 import hashlib
 import re
 import typing as t
+from typing import Annotated
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import words
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import readers as v
@@ -16,27 +17,17 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.proble
 Volume = t.TypedDict(
     "Volume",
     {
-        "path": str,
-        "from": str,
-        "read_only": bool,
-        "per_host": bool,
-        "backup": bool,
-        "before_backup": list[str] | None,
-        "before_backup_seconds": int,
+        "path": Annotated[str, v.container_path, v.REQUIRED],
+        "from": Annotated[str, v.matching(r"[a-z][a-z0-9_-]*", "the name of an application"), ""],
+        "read_only": Annotated[bool, v.boolean, False],
+        "per_host": Annotated[bool, v.boolean, False],
+        "backup": Annotated[bool, v.boolean, True],
+        "before_backup": Annotated[list[str] | None, words.command, None],
+        "before_backup_seconds": Annotated[int, v.number(1, 86400), 600],
     },
 )
 IMAGE_PREFIX = "image."
-KEYS = v.record(
-    **{
-        "path": (v.container_path, v.REQUIRED),
-        "from": (v.matching(r"[a-z][a-z0-9_-]*", "the name of an application"), ""),
-        "read_only": (v.boolean, False),
-        "per_host": (v.boolean, False),
-        "backup": (v.boolean, True),
-        "before_backup": (words.command, None),
-        "before_backup_seconds": (v.number(1, 86400), 600),
-    }
-)
+KEYS = v.record(**v.keys_of(Volume))
 
 
 def volume(value: t.Any) -> Volume:

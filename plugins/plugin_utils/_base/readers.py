@@ -166,6 +166,12 @@ def record(**keys: tuple[Reader, t.Any]) -> Reader:
     return read
 
 
+def keys_of(shape: t.Any) -> dict[str, tuple[t.Any, ...]]:
+    """Returns what follows the type in each `Annotated` key of a TypedDict, so that a schema names a key once."""
+    hints = t.get_type_hints(shape, include_extras=True)
+    return {name: hint.__metadata__ for name, hint in hints.items() if t.get_origin(hint) is t.Annotated}
+
+
 def meant(word: str, known: t.Iterable[str]) -> str:
     """The known word that is nearly this one, if there is any."""
     return next(iter(difflib.get_close_matches(word, list(known), n=1)), "")
