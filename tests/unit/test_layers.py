@@ -103,6 +103,12 @@ def test_one_module_on_the_hosts_addresses_docker():
     assert [name for name in on_hosts if naming.search(ast.unparse(sources()[name]))] == [f"{MODULES}._base.docker"]
 
 
+def test_only_the_clients_open_http_connections():
+    """S3 keeps a connection for each thread."""
+    opening = {name for name, tree in sources().items() if re.search(r"client\.HTTPS?Connection\(", ast.unparse(tree))}
+    assert opening == {f"{MODULES}._base.web", f"{MODULES}._base.https", f"{PROGRAMS}.minio.s3"}
+
+
 def test_roles_have_python_only_for_releases_and_new_projects():
     files = [str(file.relative_to(REPOSITORY)) for file in REPOSITORY.glob("roles/**/*.py")]
     assert [file for file in files if not re.match(r"roles/(init/|\w+/templates/release/)", file)] == []
