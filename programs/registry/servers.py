@@ -3,14 +3,12 @@
 
 from __future__ import annotations
 
-import contextlib
 import dataclasses
-import http.client
 import json
-import socket
 import ssl
 import typing as t
 
+from ...plugins.module_utils._base.addresses import listens
 from ...plugins.module_utils._base.web import FAILURES, basic
 from ...plugins.module_utils._images.client import Refusal, Repository, Result
 from ...plugins.module_utils._images.layouts import BLOCK
@@ -37,11 +35,7 @@ class Server:
         return f"{self.address}:{self.port}"
 
     def is_on(self) -> bool:
-        try:
-            socket.create_connection((self.address, self.port), CONNECT_SECONDS).close()
-        except OSError:
-            return False
-        return True
+        return listens(self.address, self.port, CONNECT_SECONDS)
 
     def repository(self, name: str) -> Repository:
         found = Repository(str(self), f"https://{self}", name, self.trust, lambda: self.login, True, self.timeout)
@@ -70,19 +64,16 @@ class Server:
 
     def blocks(self, name: str, digest: str) -> t.Iterator[bytes]:
         """A blob may be larger than the memory."""
-        connection = http.client.HTTPSConnection(self.address, self.port, timeout=self.timeout, context=self.trust)
-        with contextlib.closing(connection):
-            try:
-                connection.request("GET", f"/v2/{name}/blobs/{digest}", headers=basic(*self.login))
-                answer = connection.getresponse()
+        try:
+            with self.repository(name).opened("GET", f"blobs/{digest}") as answer:
                 if answer.status != 200:
                     raise Refusal(f"the registry {self} answers HTTP {answer.status} for {digest}", answer.status)
                 while block := answer.read(BLOCK):
                     yield block
                 if answer.length:
                     raise Refusal(f"the registry {self} has sent only a part of {digest}")
-            except FAILURES as error:
-                raise Refusal(f"the registry {self} does not answer ({error})") from None
+        except FAILURES as error:
+            raise Refusal(f"the registry {self} does not answer ({error})") from None
 
 
 def unless_absent(question: t.Callable[[], Result]) -> Result | None:
