@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The configuration of Alertmanager with platform_alert_routing. Pure.
+"""The configuration of Alertmanager. Pure.
 
 Each level of escalation is a route that waits longer before its first message. A silence acknowledges an alert, as it stops the later levels.
 

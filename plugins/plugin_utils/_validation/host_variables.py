@@ -16,6 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.option
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import texts
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Catalog
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.former_switches import ALWAYS_ON
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.host_views import CONNECTION, HostView, Resolver
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.needs import all_secrets, required_variables, role_name
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.secret_templates import check_secret_templates, origin, reached, templates_in
@@ -44,6 +45,7 @@ class VariableChecks:
         known = {name for role in self.resolver.roles.values() for name in role.options}
         known |= {row["name"] for entry in self.known.values() for row in entry["validation"]["variables"]}
         known |= {name for role in self.resolver.roles for name in self.resolver.role_files(role)}
+        known |= ALWAYS_ON.keys()
         hidden_options = secrets | {name for role in self.resolver.roles.values() for name, spec in role.options.items() if has_nested_secret(spec)}
         # The prefix of a tier that the inventory does not have may be that of the user's own role.
         unused = {role_name(entry) for entry in self.known.values()} - {role for view in views for role in view.roles}

@@ -85,10 +85,6 @@ def problems(values: Values) -> t.Iterator[Problem]:
     heartbeat = values.get("prometheus_heartbeat_url")
     if heartbeat and not re.fullmatch(URL[0], str(heartbeat)):
         yield Problem("prometheus_heartbeat_url", show(heartbeat, True), "", URL[1])
-    # Otherwise somebody would wait for pages that are never sent.
-    routed = [name for name in ("prometheus_channels", "prometheus_oncall_people", "prometheus_heartbeat_url") if values.get(name)]
-    if routed and not values.get("platform_alert_routing"):
-        yield Problem("platform_alert_routing", "false", "", f"true, as {routed[0]} is set and has no effect without it")
     objectives = values.get("prometheus_uptime_objectives")
     for name, objective in objectives.items() if isinstance(objectives, t.Mapping) else ():
         if isinstance(objective, bool) or not isinstance(objective, int | float):

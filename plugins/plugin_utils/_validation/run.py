@@ -47,6 +47,7 @@ from .edge import check_edge_certificate
 from .extra_tiers import check_extra_tiers, check_same_tiers, invalid_tier
 from .findings import Finding, Findings
 from .first_run import before_first_run
+from .former_switches import check_former_switches
 from .host_variables import VariableChecks
 from .host_views import CONNECTION, HostView, Resolver, host_summary, registered_names
 from .images import waits_for_images
@@ -177,6 +178,7 @@ class Validation:
         if unknown := [name for name in asked or () if name not in self._known and name not in catalog]:
             raise AnsibleActionFail(f"tiers names {', '.join(unknown)}. Accepted are: {', '.join({**self._known, **catalog})}.")
         check_groups(findings, groups, catalog, self._known, asked or extra)
+        check_former_switches(findings, inventory, groups["all"])
         check_unused_groups(findings, groups, self._known, inventory.flag)
         roles = all_roles({**self._known, **catalog})
         resolver = Resolver(self._templar, self._loader, roles, registered_names(task_vars))

@@ -166,7 +166,6 @@ platform_prometheus_username: platform
 platform_prometheus_password: "{{ prometheus_password | default('') }}"
 platform_observability: false
 platform_small_monitoring: false
-platform_alert_routing: "{{ platform_observability | bool or platform_small_monitoring | bool }}"
 platform_uptime: "{{ platform_observability }}"
 platform_self_healing: "{{ platform_observability | bool or platform_small_monitoring | bool }}"
 platform_service_metrics: "{{ platform_observability }}"

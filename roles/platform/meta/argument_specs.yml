@@ -389,18 +389,15 @@ argument_specs:
       platform_observability:
         type: bool
         default: false
-        description: The default of the seven switches below. Set them in C(group_vars/all). All but O(platform_traces) need the group C(prometheus).
+        description: The default of the six switches below. Set them in C(group_vars/all). All but O(platform_traces) need the group C(prometheus).
       platform_small_monitoring:
         type: bool
         default: false
         description:
           - Monitoring for a platform of one host. It needs the group C(prometheus).
-          - Turns on the entry page, O(platform_alert_routing) and O(platform_self_healing).
+          - Turns on the entry page and O(platform_self_healing).
           - Prometheus stores fewer metrics, and its memory
             counts as part of O(platform_memory_reserve_mib).
-      platform_alert_routing:
-        type: bool
-        description: Routes alerts to channels and to the person on call, and joins the Alertmanagers. By default O(platform_observability).
       platform_uptime:
         type: bool
         description: Measures each application through the edge, with burn-rate alerts and monthly reports. By default O(platform_observability).

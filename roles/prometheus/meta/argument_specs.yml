@@ -31,7 +31,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: Where alerts go by severity, beside the channels of C(platform_alert_*). Needs C(platform_alert_routing).
+        description: Where alerts go by severity, beside the channels of C(platform_alert_*).
         options:
           name: {type: str, required: true, description: "Letters, digits and . _ -"}
           email: {type: list, elements: str, description: E-mail addresses. The server is C(platform_alert_smtp_host).}
@@ -51,7 +51,7 @@ argument_specs:
         type: str
         default: ""
         no_log: true
-        description: URL of a dead man's switch outside the platform, which gets a POST every minute. Needs C(platform_alert_routing).
+        description: URL of a dead man's switch outside the platform, which gets a POST every minute.
       prometheus_portal_port:
         type: int
         default: 9096
@@ -73,7 +73,7 @@ argument_specs:
         type: list
         elements: dict
         default: []
-        description: The people of the on-call rotation, in the order of their shifts. Needs C(platform_alert_routing).
+        description: The people of the on-call rotation, in the order of their shifts.
         options:
           name: {type: str, required: true, description: "Letters, digits and . _ -"}
           email: {type: list, elements: str, description: E-mail addresses. The server is C(platform_alert_smtp_host).}

@@ -20,13 +20,11 @@
         owner: "{{ __prometheus_user }}"
         group: "{{ __prometheus_user }}"
         mode: "0400"
-        absent: "{{ [] if platform_alert_routing | bool else [__prometheus_settings ~ '/routing.yml'] }}"
         validate:
           etc/prometheus/platform/routing.yml: [amtool, check-config, "%s"]
         reactions:
           - paths: [/platform/routing\.yml$]
             command: [systemctl, try-reload-or-restart, prometheus-alertmanager.service]
-    absent: "{{ [] if __prometheus_has_more_rules else [__prometheus_settings ~ '/rules/observability.yml'] }}"
     # It has the alerts of applications, and Prometheus does not start with a rule that it cannot read.
     validate:
       etc/prometheus/platform/rules/tiers.yml:
@@ -37,8 +35,6 @@
         command: [/bin/sh, -c, "systemctl daemon-reload && systemctl try-restart prometheus-alertmanager.service"]
       - paths: [/platform/prometheus\.yml$, /platform/rules/]
         command: [systemctl, try-reload-or-restart, prometheus.service]
-      - paths: [/platform/alertmanager\.yml$]
-        command: [systemctl, try-reload-or-restart, prometheus-alertmanager.service]
       - paths: [/platform/(probes\.yml|ca\.crt)$]
         command: [systemctl, try-reload-or-restart, prometheus-blackbox-exporter.service]
       # Certificates and passwords are read anew for each connection.

@@ -7,15 +7,6 @@ __prometheus_settings: /etc/prometheus/platform
 # The packages' user. A dry run on a bare host does not have it.
 __prometheus_user: "{{ 'root' if ansible_check_mode and __prometheus_installed is changed else 'prometheus' }}"
 __prometheus_tiers: "{{ __platform_catalog | novacorrente.platform._monitoring(groups=groups, hostvars=hostvars, variables=__platform_port_variables) }}"
-# How alerts are told of. Templates of Alertmanager.
-__prometheus_alert_title: !unsafe '[{{ .CommonLabels.platform }}] {{ .Status }}: {{ .GroupLabels.alertname }}{{ with .GroupLabels.tier }} ({{ . }}){{ end }}'
-__prometheus_alert_text: !unsafe "{{ range .Alerts }}{{ .Labels.severity }}: {{ .Annotations.summary }}\n{{ end }}"
-# The same for Slack, which reads <!channel> and <url|text> as markup.
-__prometheus_chat_escape: ' | reReplaceAll "&" "&amp;" | reReplaceAll "<" "&lt;" | reReplaceAll ">" "&gt;"'
-__prometheus_chat_title: "{{ __prometheus_alert_title | regex_replace(__prometheus_chat_value, __prometheus_chat_escaped) }}"
-__prometheus_chat_text: "{{ __prometheus_alert_text | regex_replace(__prometheus_chat_value, __prometheus_chat_escaped) }}"
-__prometheus_chat_value: '(?<=[{] )([.][\w.]*)'
-__prometheus_chat_escaped: '\1{{ __prometheus_chat_escape }}'
 # A public certificate of the edge is not of the private CA.
 __prometheus_edge_is_public: "{{ (platform_pki_dir ~ '/acme/platform.pem') is file
   or __prometheus_edges[:1] | map('extract', hostvars, 'edge_certificate') | select('defined') | list | length > 0 }}"
@@ -40,15 +31,11 @@ __prometheus_oncall:
   escalation_minutes: "{{ prometheus_oncall_escalation_minutes }}"
   alerts: "{{ prometheus_oncall_alerts }}"
 __prometheus_alertmanager_url: "https://{{ __platform_ip }}:9093"
-__prometheus_alertmanagers: >-
-  {{ groups['prometheus'] | sort | novacorrente.platform.addresses(hostvars) if platform_alert_routing | bool else [platform_address] }}
+__prometheus_alertmanagers: "{{ groups['prometheus'] | sort | novacorrente.platform.addresses(hostvars) }}"
 __prometheus_uptime: >-
   {{ __platform_catalog | novacorrente.platform._uptime_targets(domain=platform_domain, objective=prometheus_uptime_objective | float,
                                                                objectives=prometheus_uptime_objectives) if platform_uptime | bool else {} }}
 __prometheus_uptime_seconds: 10
-__prometheus_has_more_rules: >-
-  {{ platform_alert_routing | bool or platform_service_metrics | bool or __prometheus_on.page
-     or __prometheus_uptime | length > 0 }}
 __prometheus_reports: /var/lib/platform-reports
 __prometheus_dashboards: >-
   {{ __platform_catalog | novacorrente.platform._grafana_dashboards(

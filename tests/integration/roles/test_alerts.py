@@ -7,6 +7,7 @@ import datetime
 import http.server
 import json
 import pathlib
+import re
 import shutil
 import subprocess
 import time
@@ -34,7 +35,6 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
     Mail.received.clear()
     with served(Hook) as hook, served(Mail) as mail:
         channels = {
-            "platform_alert_routing": False,
             "platform_alert_webhook_url": f"http://127.0.0.1:{hook}/secret-word",
             "platform_alert_smtp_host": "127.0.0.1",
             "platform_domain": "data.example.org",
@@ -42,10 +42,8 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
             "platform_alert_smtp_security": "none",
             "platform_alert_email_to": ["data@example.org"],
         }
-        for tree, name in (("files", "alertmanager.yml"), ("private", "webhook-url")):
-            text = render("prometheus", f"etc/prometheus/platform/{name}", tree, __prometheus_settings=str(tmp_path), **channels)
-            assert ("secret-word" in text) == (tree == "private")
-            (tmp_path / name).write_text(text.replace("group_wait: 30s", "group_wait: 0s"), encoding="utf-8")
+        text = render("prometheus", "etc/prometheus/platform/routing.yml", "private", **channels)
+        (tmp_path / "alertmanager.yml").write_text(text.replace('"group_wait": "30s"', '"group_wait": "0s"'), encoding="utf-8")
         (port,) = free_ports(1)
         address = f"http://127.0.0.1:{port}"
         command = [str(ALERTMANAGER), f"--config.file={tmp_path}/alertmanager.yml", f"--storage.path={tmp_path}/data", "--cluster.listen-address="]
@@ -74,7 +72,7 @@ def test_an_alert_reaches_people_by_webhook_and_mail(tmp_path: pathlib.Path) -> 
 
 
 def test_where_nobody_is_named_alertmanager_tells_nobody(tmp_path: pathlib.Path) -> None:
-    text = render("prometheus", "etc/prometheus/platform/alertmanager.yml", "files", platform_alert_routing=False)
+    text = render("prometheus", "etc/prometheus/platform/routing.yml", "private")
     (tmp_path / "alertmanager.yml").write_text(text, encoding="utf-8")
     (port,) = free_ports(1)
     files = [f"--config.file={tmp_path}/alertmanager.yml", f"--storage.path={tmp_path}/data", "--cluster.listen-address="]
@@ -83,7 +81,8 @@ def test_where_nobody_is_named_alertmanager_tells_nobody(tmp_path: pathlib.Path)
         started([str(ALERTMANAGER), *files, f"--web.listen-address=127.0.0.1:{port}"], address, tmp_path / "log"),
         urllib.request.urlopen(f"{address}/api/v2/receivers", timeout=10) as answer,
     ):
-        assert json.load(answer) == [{"name": "people"}]
+        assert {"name": "nobody"} in json.load(answer)
+    assert not re.search(r'_configs": \[\{', text)
 
 
 @pytest.mark.skipif(shutil.which("promtool") is None, reason="needs promtool (Debian: prometheus)")

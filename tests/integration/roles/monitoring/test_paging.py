@@ -87,7 +87,7 @@ def test_a_dead_member_a_lagging_secondary_and_a_failing_application_page_and_es
     began = time.monotonic()
     apps = {"shop": {"image": "shop:1", "hosts": "edge", "port": 80, "routes": ["/shop"]}}
     groups = dict.fromkeys(["prometheus", "edge", "mongodb", "redis"], ["ops1"])
-    given = {"platform_alert_routing": True, "platform_service_metrics": True, "platform_apps": apps, "prometheus_heartbeat_url": inbox.url("heartbeat")}
+    given = {"platform_service_metrics": True, "platform_apps": apps, "prometheus_heartbeat_url": inbox.url("heartbeat")}
     channels = [{"name": "broken", "webhook": inbox.url("broken")}]
     with Site(tmp_path, groups, **given, **rota(inbox), prometheus_channels=channels) as site:
         leaf = site.authority.leaf("platform.test", "127.0.0.1")
@@ -113,7 +113,7 @@ def test_a_dead_member_a_lagging_secondary_and_a_failing_application_page_and_es
 
 def test_an_acknowledged_page_does_not_escalate_and_an_override_is_followed(tmp_path, inbox):
     override = {"person": "ana", "from": (NOW - datetime.timedelta(hours=1)).isoformat(), "until": (NOW + datetime.timedelta(hours=2)).isoformat()}
-    with Site(tmp_path, {"prometheus": ["ops1"]}, platform_alert_routing=True, **rota(inbox), prometheus_oncall_overrides=[override]) as site:
+    with Site(tmp_path, {"prometheus": ["ops1"]}, **rota(inbox), prometheus_oncall_overrides=[override]) as site:
         alertmanagers(site, "ops1")
         fire(site, "DiskFull", severity="warning")
         fire(site, "Acknowledged")
@@ -135,7 +135,7 @@ def test_each_channel_gets_its_severities_with_the_runbook(tmp_path, inbox):
     ]
     with served(Mail) as port:
         mail = {"platform_alert_smtp_host": "127.0.0.1", "platform_alert_smtp_port": port, "platform_alert_smtp_security": "none"}
-        given = {"platform_alert_routing": True, "prometheus_channels": channels, "platform_alert_webhook_url": inbox.url("secret-chat"), **mail}
+        given = {"prometheus_channels": channels, "platform_alert_webhook_url": inbox.url("secret-chat"), **mail}
         with Site(tmp_path, {"prometheus": ["ops1"]}, **given) as site:
             alertmanagers(site, "ops1")
             fire(site, "BackupLate", summary="R&D <!channel>", tier="redis")
@@ -154,7 +154,7 @@ def test_each_channel_gets_its_severities_with_the_runbook(tmp_path, inbox):
 def ntfy(tmp_path):
     (port,) = free_ports(1)
     people = [{"name": "ana", "ntfy": f"http://127.0.0.1:{port}/pages"}]
-    with Site(tmp_path, {"prometheus": ["ops1"]}, platform_alert_routing=True, prometheus_oncall_people=people) as site:
+    with Site(tmp_path, {"prometheus": ["ops1"]}, prometheus_oncall_people=people) as site:
         (tmp_path / "ntfy.yml").write_text(f"listen-http: 127.0.0.1:{port}\n")
         site.run("ntfy", ["ntfy", "serve", f"--config={tmp_path}/ntfy.yml"])
         until(lambda: web.fetch("127.0.0.1", port, "/v1/health"))
@@ -185,7 +185,7 @@ def test_ntfy_shows_a_page_as_text(ntfy):
 def test_a_cause_inhibits_its_symptoms(tmp_path):
     groups = dict.fromkeys(["prometheus", "app", "mongodb"], ["ops1"])
     apps = {"orders": {"image": "orders:1", "hosts": "app", "uses": ["mongodb"]}}
-    with Site(tmp_path, groups, platform_alert_routing=True, platform_apps=apps) as site:
+    with Site(tmp_path, groups, platform_apps=apps) as site:
         alertmanagers(site, "ops1")
         fire(site, "TierDown", tier="mongodb")
         fire(site, "HostDown", member="data1")
@@ -203,7 +203,7 @@ def test_a_cause_inhibits_its_symptoms(tmp_path):
 
 def test_two_alertmanagers_notify_once_and_one_is_enough(tmp_path, inbox):
     hosts = ["ops1", "ops2"]
-    with Site(tmp_path, {"prometheus": hosts}, platform_alert_routing=True, **rota(inbox)) as site:
+    with Site(tmp_path, {"prometheus": hosts}, **rota(inbox)) as site:
         first, _second = alertmanagers(site, *hosts)
         until(lambda: all(len(json.loads(site.ask(host, 9093, "/api/v2/status"))["cluster"]["peers"]) == 2 for host in hosts))
         fire(site, "Both", hosts)
@@ -226,7 +226,7 @@ def test_a_test_alert_reaches_each_destination_once_and_a_broken_one_is_named(tm
         {"name": "ana", "webhook": inbox.url("team"), "severities": ["critical"]},
         {"name": "pager", "pagerduty": "secret-key", "pagerduty_url": inbox.url("pagerduty")},
     ]
-    given = {"platform_alert_routing": True, "prometheus_channels": channels, **rota(inbox)}
+    given = {"prometheus_channels": channels, **rota(inbox)}
     with Site(tmp_path, {"prometheus": ["ops1"]}, **given) as site:
         alertmanagers(site, "ops1")
         assert "has to be one of old, ana, pager" in alert_test(site, alert_test_only="nobody")[1]

@@ -14,12 +14,12 @@ SMALL = {"platform_small_monitoring": True, "platform_apps": APPS}
 SERVERS = ("prometheus-alertmanager", "prometheus-blackbox-exporter", "prometheus")
 
 
-def test_it_heals_and_routes_and_changes_no_limit_on_two_gib(tmp_path):
+def test_it_heals_and_changes_no_limit_on_two_gib(tmp_path):
     groups = dict.fromkeys(["prometheus", "edge", "registry", "backup", "postgresql", "redis"], ["node1"])
     site = Site(tmp_path, groups, **SMALL, platform_postgresql=True, platform_host_memory_mib=1945)
-    asked = "{{ [__prometheus_on, platform_alert_routing, __platform_catalog.shop.size] }}"
-    parts, routing, size = site.value("prometheus", asked, "node1")
-    assert ([name for name, on in parts.items() if on], routing, size) == (["page", "self_healing"], True, "small")
+    asked = "{{ [__prometheus_on, __platform_catalog.shop.size] }}"
+    parts, size = site.value("prometheus", asked, "node1")
+    assert ([name for name, on in parts.items() if on], size) == (["page", "self_healing"], "small")
 
 
 @pytest.mark.servers

@@ -23,7 +23,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.
 GROUPS = {"prometheus": ["ops1", "ops2"], "edge": ["app1"], "api": ["app1"], "mongodb": ["data1", "data2"], "neo4j": ["data1"]}
 GROUPS |= {"redis": ["data1"], "minio": ["data1"]}
 ANA = {"name": "ana", "webhook": "https://example.org/secret"}
-VALID = {"platform_alert_routing": True, "prometheus_oncall_people": [ANA], "prometheus_oncall_start": "2026-01-05", "prometheus_oncall_time_zone": "UTC"}
+VALID = {"prometheus_oncall_people": [ANA], "prometheus_oncall_start": "2026-01-05", "prometheus_oncall_time_zone": "UTC"}
 
 
 def opened(site, host):
@@ -36,7 +36,7 @@ def opened(site, host):
 def test_nothing_is_on_without_a_switch(tmp_path):
     site = Site(tmp_path, GROUPS, platform_observability=False)
     assert not any(site.value("prometheus", "{{ __prometheus_on }}", "ops1").values())
-    assert opened(site, "ops1") == ({9110}, {"prometheus": ["serverAuth"], "exporter": ["serverAuth"]})
+    assert opened(site, "ops1") == ({9093, 9094, 9110}, {"prometheus": ["serverAuth", "clientAuth"], "exporter": ["serverAuth"]})
     assert "/etc/systemd/system/platform-watch-healer.service" in site.value("prometheus", "{{ __prometheus_off_files }}", "app1")
 
 
@@ -100,7 +100,6 @@ def test_an_application_with_its_own_endpoint_exports_traces(tmp_path, monkeypat
 @pytest.mark.parametrize(
     ("changes", "variable"),
     [
-        ({"platform_alert_routing": False}, "platform_alert_routing"),
         ({"prometheus_oncall_people": [ANA, ANA]}, "prometheus_oncall_people[1].name"),
         ({"prometheus_channels": [{**ANA, "name": "a b"}]}, "prometheus_channels[0].name"),
         ({"prometheus_channels": [{"name": "a"}]}, "prometheus_channels[0]"),
