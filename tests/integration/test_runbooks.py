@@ -102,7 +102,7 @@ class Page:
         elif re.match(r"(inventories|playbooks|roles|tools|examples|group_vars)/", path):
             # Runs and SSH write these later.
             later = [places.place(str(self.inventory), term) for term in places.NAMES]
-            settings = (self.inventory / "group_vars/all/main.yml").read_text()
+            settings = (self.inventory / "hosts.yml").read_text()
             later += [self.project / name for name in re.findall(r"UserKnownHostsFile=(\S+)", settings)]
             file = self.project / path
             assert file.exists() or any(map(file.is_relative_to, later)), f"no path {path}"

@@ -92,7 +92,6 @@ class Answers:
     sources: dict[str, str]
     backup_url: str
     backup_region: str
-    minimal: bool
     extras: list[str]
     backup_access_key: str = dataclasses.field(repr=False)
     backup_secret_key: str = dataclasses.field(repr=False)
@@ -202,8 +201,8 @@ def read_extras(reading: Reading) -> None:
     """A project that is not minimal has all of them."""
     values, named = reading.values, typed.words(reading.given.get("extras"))
     reading.demand(set(named) <= set(EXTRAS), "extras", f"any of {', '.join(EXTRAS)}, or nothing")
-    values["minimal"] = boolean(values["minimal"], strict=False)
-    values["extras"] = [name for name in EXTRAS if name in named or not values["minimal"]]
+    is_minimal = boolean(values.pop("minimal"), strict=False)
+    values["extras"] = [name for name in EXTRAS if name in named or not is_minimal]
 
 
 def read(given: t.Mapping[str, t.Any], taken: t.Container[str] = ()) -> Answers:

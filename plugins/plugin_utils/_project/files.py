@@ -27,7 +27,6 @@ PROJECT = {
     "inventories/.gitignore": "gitignore",
 }
 INVENTORY = {"hosts.yml": "hosts.j2", "group_vars/all/main.yml": "main.j2", "group_vars/all/apps.yml": "apps.j2"}
-MINIMAL_INVENTORY = {**INVENTORY, "group_vars/all/main.yml": "main-minimal.j2"}
 
 
 def builds_of(answers: Answers) -> dict[str, Build]:
@@ -85,7 +84,7 @@ def files_of(answers: Answers, packages: t.Sequence[str], entries: t.Sequence[t.
         "packages": packages,
     }
     named = dict(PROJECT)
-    for path, name in (MINIMAL_INVENTORY if answers.minimal else INVENTORY).items():
+    for path, name in INVENTORY.items():
         named[f"inventories/{answers.environment}/{path}"] = name
     site = TreeFile("site.yml", templates.wrapper("site.yml"), "0644")
     return [*templates.rendered(named, values), site, *extras.files_of(answers.extras, values)]

@@ -129,7 +129,7 @@ argument_specs:
       init_minimal:
         type: bool
         default: false
-        description: Whether the project gets only the inventory and what it needs, with a short C(main.yml).
+        description: Whether the project gets only the inventory and what it needs.
       init_extras:
         type: raw
         default: ""

@@ -121,7 +121,7 @@ def test_workflows_and_awx_complete_it_as_init_would_have(shop):
     shown = shop.create(lock_images=False)
     kept = re.findall(r"are unchanged: (.*)\.", shown)[0].split(", ")
     assert shop.contents() == before
-    assert sorted(kept) == [f"{ALL}/main.yml", "inventories/prod/hosts.yml", "tools/requirements.txt"]
+    assert sorted(kept) == ["tools/requirements.txt"]
 
 
 def test_a_service_is_added_once_and_the_lines_of_the_user_stay(shop):
