@@ -100,6 +100,7 @@ class Inventory:
         host_group_vars.NAK.clear()
         sources = [str(project.directory)]
         with within_limits():
+            inventory_checks.check_format(sources)
             inventory_checks.check_yaml_files(sources)
             check_only_source(self.loader, sources)
             manager = InventoryManager(self.loader, sources)

@@ -12,8 +12,10 @@ from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.plugins.action import ActionBase
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import stored_format
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.dispatch import addressed
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._migration import project
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import copies, run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.exchange import Exchange, Sealed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state.local import Local, report_files
@@ -90,9 +92,10 @@ class ActionModule(ActionBase):
     def _read(self) -> Result:
         answer = self._low_level_execute_command(copies.read_command(self._args["root"]), executable="/bin/sh")
         content = copies.read_in(answer["stdout"])
-        if content is not None:
-            return {"content": content}
         host, error = self._args["host"], answer["stderr"] + answer["stdout"]
+        if content is not None:
+            run.note("formats", {**(run.recall("formats") or {}), host: stored_format.printed_in(answer["stdout"])})
+            return {"content": content}
         if root_login.is_caused_by_root(error, self):
             return {"msg": root_login.refusal({host: self._variables["hostvars"][host]})}
         return {"msg": error}
@@ -108,6 +111,9 @@ class ActionModule(ActionBase):
         return {"answered": self._ask() is not None}
 
     def _load(self) -> Result:
+        dry = self._task.check_mode or self._variables.get("rollout_sequence") != "deployment"
+        if refusal := project.refusal(run.recall("formats") or {}, self._variables, self._templar, dry):
+            return {"failed": True, "msg": refusal}
         for warning in self._exchange().load(run.recall("answers") or {}):
             self._display.warning(warning)
         return {}

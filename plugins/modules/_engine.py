@@ -12,7 +12,16 @@ import typing as t
 from ..module_utils._base.docker import EngineError
 from ..module_utils._base.files import Json
 from ..module_utils._base.masking import MaskingModule
-from ..module_utils._functions import app_command, app_pages, cleanup, converged, desired_state, diagnostics, state_copy
+from ..module_utils._functions import (
+    app_command,
+    app_pages,
+    cleanup,
+    converged,
+    desired_state,
+    diagnostics,
+    migration,
+    state_copy,
+)
 
 FUNCTIONS: dict[str, t.Callable[..., Json]] = {
     "app_command": app_command.run,
@@ -21,6 +30,7 @@ FUNCTIONS: dict[str, t.Callable[..., Json]] = {
     "converged": converged.run,
     "desired_state": desired_state.run,
     "diagnostics": diagnostics.run,
+    "migration": migration.run,
     "state_copy": state_copy.run,
 }
 

@@ -20,6 +20,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base import stored_format
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.files import sync_directory
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import lock_path
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.locks import locked
@@ -157,6 +158,8 @@ def main() -> None:
     params = module.params
     path = lock_path(params["root"])
     folder = os.path.dirname(path)
+    if params["state"] == "taken" and (newer := stored_format.refusal("The lock host", stored_format.read(folder))):
+        module.fail_json(msg=newer)
     if not module.check_mode:
         disks.use_reserves(params["root"])
         os.makedirs(folder, 0o755, exist_ok=True)

@@ -159,6 +159,23 @@ def test_the_journal_is_read(site):
     assert passed[::-1] == [each["release"] for each in good_releases(site)]
 
 
+def stored_files(site):
+    """Without the directories of Ansible, and of the mounts."""
+    paths = [*site.inventory.rglob("*"), *site.home.glob("host/**/srv/platform/**/*")]
+    return {path: path.read_bytes() for path in paths if path.is_file()}
+
+
+def marks(site):
+    return [site.root / "journal/format.json", site.inventory / ".platform/format.json"]
+
+
+@pytest.mark.parametrize("name", ["clone-1", "project-6"])
+def test_a_dry_run_does_not_migrate(site):
+    before = stored_files(site)
+    succeed(site, "rollback", "--check", tier=application(site), rollout_probe=False)
+    assert stored_files(site) == before and not any(mark.exists() for mark in marks(site))
+
+
 @pytest.mark.parametrize("name", DEPLOYED)
 def test_a_rollback_finds_the_release_before(site):
     new, old = good_releases(site)
@@ -166,6 +183,7 @@ def test_a_rollback_finds_the_release_before(site):
     # A run takes the lock and writes the record of what should run, also if it then refuses.
     code, shown = site.play("rollback", **options, rollback_to="none")
     assert code != 0 and f"Accepted is a release that is kept: {new['set']}, {old['set']}." in shown, shown
+    assert [json.loads(mark.read_text()) for mark in marks(site)] == [{"format": 7}] * 2
     record = json.loads((site.root / "journal/desired.json").read_text())["apps"][application(site)]
     assert [each["releases"]["node1"] for each in record["sets"]] == [new["release"], old["release"]]
     assert f"node1 back to release set {old['set']}" in succeed(site, "rollback", "--check", **options)
@@ -181,3 +199,20 @@ def test_the_settings_and_the_records_of_the_backup_host_are_read(site):
     status = program(site, "backup", "status", option)
     assert list(status) == ["redis", *(["volumes"] if site.number >= 3 else [])]
     assert all(state["snapshots"] >= 2 and state["recovery_point"] for state in status.values()), status
+
+
+@pytest.mark.parametrize("name", ["project-6"])
+@pytest.mark.parametrize(
+    ("newer", "command"),
+    [(0, "rollback"), (0, "tls"), (0, "repair"), (0, "site"), (1, "host"), (1, "corrente")],
+)
+def test_a_newer_format_is_refused(site, newer, command):
+    """The newer mark is that of the host or that of the project."""
+    mark = marks(site)[newer]
+    mark.write_text('{"format": 8}')
+    before = stored_files(site)
+    code, shown = site.run("corrente", "restart", "web") if command == "corrente" else site.play(command)
+    after = stored_files(site)
+    mark.write_text('{"format": 7}')
+    assert code != 0 and "has format 8" in " ".join(shown.split()), shown
+    assert after == before

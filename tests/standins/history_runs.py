@@ -18,6 +18,7 @@ from simulation import VARIABLES, Platform
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, encode_payload
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.stored import Fence
+from ansible_collections.novacorrente.platform.plugins.module_utils._functions import migration
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
 from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_disk import Releases
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.leftovers import leftovers, removed
@@ -321,6 +322,8 @@ class Attempt:
             return (host.release if call.arguments["tier"] in APPS else host.service)(**call.arguments)
         if call.module == "desired_state":
             return host.desired_state(call.dry, **call.arguments)
+        if call.module == "migration":
+            return migration.migrate(**call.arguments)
         if call.module in ("app_gate", "app_command", "hook", "tasks"):
             return getattr(self, call.module)(host, **call.arguments)
         return PASS if call.module.endswith(("_gate", "_pages")) else self.shell(host, call.command, call.given)

@@ -13,6 +13,7 @@ import json
 import typing as t
 
 from .._base.files import Json
+from .._base.stored_format import FORMAT
 
 RESTORE, ROLLBACK, IMPORT = "restore", "rollback", "import"
 # The phases of an operation on data. Only in the second one may the data be half replaced.
@@ -185,6 +186,7 @@ class Host:
     marks: dict[str, bool] = dataclasses.field(default_factory=dict)
     pages: dict[str, bool] = dataclasses.field(default_factory=dict)
     has_edge: bool = False
+    format: int = FORMAT
 
     @property
     def unrecorded(self) -> list[str]:

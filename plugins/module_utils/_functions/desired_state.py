@@ -11,7 +11,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from .._base import docker
+from .._base import docker, stored_format
 from .._base.files import Json
 from .._base.journal import Journal
 from .._desired import (
@@ -54,6 +54,9 @@ def act(
     record does not know them. With ``histories`` it returns each member's own release sets.
     """
     found: dict[str, t.Any] = {"changed": False}
+    if (own_format := stored_format.of_host(root)) > stored_format.FORMAT:
+        # The run ends when it sees this.
+        return {**found, "observed": {"format": own_format}}
     if not check and given.get("generation"):
         stored.set_host_name(root, host)
         stored.store(root, given)
@@ -66,6 +69,7 @@ def act(
         found["changed"] = holds.apply(root, desired, closes, resumed)
         found["changed"] |= singletons.apply(root, desired, host, functools.partial(restart, root))
     seen = observation.observe(root, desired, apps)
+    seen.format = own_format
     if histories:
         found["histories"] = {name: observation.history_of(root, name) for name in seen.members}
     return {**found, "observed": as_json(seen), "kept_files": kept_files.listed(root)}

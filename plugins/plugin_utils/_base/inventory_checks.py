@@ -20,9 +20,11 @@ from ansible.inventory.manager import IGNORED
 from ansible.parsing.vault import is_encrypted
 from ansible.utils.display import Display
 
+from ...module_utils._base import stored_format
 from . import ansible_internals
 from .input_limits import MAX_BYTES, SAVE_AS_UTF8, Refused, check_bytes, check_yaml, encoding_fault
 from .inventory import inventory_files, with_hostvars
+from .places import home_of
 from .written import LOADER
 
 YAML_EXTENSIONS = ("", ".yml", ".yaml", ".json")
@@ -152,6 +154,14 @@ def check_stray_hosts(paths: t.Iterable[str], manager: t.Any) -> None:
             Display().warning(f"{cause} {advice}")
 
 
+def check_format(sources: t.Iterable[str]) -> None:
+    """Raises Refused if a newer version has marked the project."""
+    for source in sources:
+        home = home_of(source if os.path.isdir(source) else os.path.dirname(source))
+        if newer := stored_format.refusal(shown(home), stored_format.read(home)):
+            raise Refused(newer, "")
+
+
 def check_run(variables: t.Mapping[str, t.Any], loader: t.Any) -> None:
     """For a playbook, before Ansible reads the variables of a host. Raises AnsibleError."""
     sources = tuple(variables.get("ansible_inventory_sources") or ())
@@ -160,6 +170,7 @@ def check_run(variables: t.Mapping[str, t.Any], loader: t.Any) -> None:
     if refusal := ansible_internals.refusal():
         raise AnsibleError(refusal)
     try:
+        check_format(sources)
         check_yaml_files(sources)
         if paths := undeclared_files(sources):
             check_stray_hosts(paths, ansible_internals.manager_of(with_hostvars(variables, loader)))

@@ -3,7 +3,9 @@
 
 from __future__ import annotations
 
+from ...module_utils._base import stored_format
 from .._base import hosts_off, places
+from .._migration import project
 from .._state import copies, run
 from .._state.exchange import Exchange
 from .._state.local import Local
@@ -20,7 +22,7 @@ def exchange_of(site: Site) -> Exchange:
 
 
 def load(site: Site, validates: bool, asks: bool) -> Answer:
-    """Answers `refused` if the hosts cannot be asked. The role tls then tries it, and names the cause.
+    """Answers `refused` if the hosts cannot be asked, or for their format. The role tls then tries, and names the cause.
 
     Unless it ``asks``, it loads only for a run that ``validates`` and has no CA. That run reports placeholders itself.
     """
@@ -40,6 +42,9 @@ def load(site: Site, validates: bool, asks: bool) -> Answer:
     commands = {host: copies.read_command(site.value("platform_root", host=host)) for host in hosts}
     said = site.on_hosts(hosts, lambda host, session: session.command(commands[host]))
     answers = {host: copies.read_in(answer.get("stdout", "")) for host, answer in said.items()}
+    formats = {host: stored_format.printed_in(answer.get("stdout", "")) for host, answer in said.items()}
+    if project.refusal(formats, site.context().raw, site.context().templar, dry=True):
+        return {"refused": True}
     run.note("answers", answers)
     try:
         return {"warnings": exchange.load(answers), "changed": exchange.local.known() != known}

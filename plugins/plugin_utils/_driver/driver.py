@@ -17,6 +17,7 @@ from ...module_utils._host import moves
 from .._awx import revisions
 from .._base import failed_commands, run_result
 from .._base.values import plain
+from .._migration import project
 from .._monitoring import notifications, silences
 from .._rollout.calls import kinds
 from .._rollout.calls.answers import LockAnswer
@@ -208,6 +209,8 @@ class Driver:
                 return authority.load(site, validates=call.validates, asks=call.asks)
             case kinds.SaveAuthority():
                 return authority.save(site)
+            case kinds.MigrateProject():
+                return project.migrate(call.formats, site.context().raw, site.context().templar, site.run.dry)
             case kinds.Inspect():
                 self.display.show_status("Checking the inventory and the hosts")
                 return inspection.inspect(site, call.online)

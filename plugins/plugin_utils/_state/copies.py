@@ -24,6 +24,8 @@ import zlib
 from ansible.errors import AnsibleError
 from ansible.parsing.vault import VaultLib, VaultSecret
 
+from ...module_utils._base import stored_format
+
 # Mode and content in base64 by path. A directory has no content.
 Files = dict[str, tuple[int, str | None]]
 
@@ -71,9 +73,10 @@ def encoded(content: bytes) -> str:
 
 
 def read_command(root: str) -> str:
-    """Prints a host's copy. Every run reads it, so no module is started."""
+    """Prints a host's format and its copy. Every run reads them, so no module is started."""
     file = shlex.quote(os.path.join(root, ".state", "copy"))
-    return f'text=; test ! -e {file} || text=$(base64 --wrap=0 {file}) && echo "copy:$text:"'
+    copy = f'text=; test ! -e {file} || text=$(base64 --wrap=0 {file}) && echo "copy:$text:"'
+    return f"{stored_format.read_command(root)}; {copy}"
 
 
 def read_in(output: str) -> str | None:

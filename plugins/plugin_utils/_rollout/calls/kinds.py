@@ -53,6 +53,12 @@ class SaveAuthority(TypedCall, module="save_authority"):
     """Stores the CA on the hosts, if it has changed."""
 
 
+class MigrateProject(TypedCall, module="migrate_project"):
+    """Fails if the project must not work on hosts of these ``formats``. Otherwise it marks the project."""
+
+    formats: t.Mapping[str, int]
+
+
 class Inspect(TypedCall, module="inspect"):
     answer = answers.InspectionAnswer
     online: bool
@@ -248,6 +254,10 @@ class Undrain(TypedCall, module="haproxy_server", state="ready"):
 class Repair(TypedCall, module="_journal", state="repaired"):
     root: str
     names: t.Sequence[str] | None = None
+
+
+class MigrateHost(TypedCall, module="migration"):
+    root: str
 
 
 class StateOptions(t.TypedDict, total=False):

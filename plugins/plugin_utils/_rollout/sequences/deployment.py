@@ -10,6 +10,7 @@ import typing as t
 
 from ..engine import Engine, Phase
 from .ending import Ending
+from .migration import migrate
 from .replaced import Replaced
 from .set_up import SetUp
 from .validation import Validation
@@ -72,9 +73,10 @@ def plan(engine: Engine, inspects: bool = False) -> list[Phase]:
 
 
 def opening(engine: Engine, deploys: bool = False) -> list[Phase]:
-    """Takes the lock. The CA is loaded under it, since another run may have changed it."""
+    """Takes the lock, and migrates. The CA is loaded under the lock, since another run may have changed it."""
     checks = Validation(engine)
-    return [checks.begin, engine.check_options, lambda: engine.open(deploys), checks.load_authority]
+    locking: list[Phase] = [lambda: engine.open(deploys), lambda: migrate(engine)]
+    return [checks.begin, engine.check_options, *locking, checks.load_authority]
 
 
 def move(engine: Engine, has_moved: bool) -> list[Phase]:
