@@ -56,10 +56,6 @@ class NewService:
             return
         stated = {name: self.inventory.value(name) for name in new_service.VARIABLES if name in self.stated}
         addition = new_service.plan(self.service, self.inventory.groups, stated, hosts)
-        for name in addition.switches:
-            file, keys = self.settings.place_of(name)
-            file.set(keys, True)
-            self.said.append(f"Set {name}: true.")
         for name, item in addition.items.items():
             file, keys = self.settings.place_of(name)
             file.append(keys, item)

@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import pathlib
-import re
 import typing as t
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import TreeFile, write_file
@@ -39,15 +38,6 @@ class YamlFile:
             self.document = Document(self.document.appended(keys, tagged(item)))
         except CannotEdit as reason:
             raise Failure(f"{'.'.join(keys)} in {self.path} cannot be edited: {reason}.") from None
-
-    def remove_setting(self, name: str) -> None:
-        """Removes a key of the top level, with the comment right above it."""
-        described = re.compile(rf"^(#.*\n)+(?={re.escape(name)}:)", re.MULTILINE)
-        uncommented = Document(described.sub("", self.document.text))
-        # Such lines may be part of a quoted text.
-        if uncommented.value == self.document.value:
-            self.document = uncommented
-        self.set([name], None)
 
     def save(self) -> None:
         if self.document.text != self.stored:

@@ -18,9 +18,8 @@ all:
     #
     # 2. A virtual address, in a network of your own. platform_vip is a free address in the hosts' network.
     #
-    # 3. One DNS record each for node1 and node2. Delete the line platform_vip, and uncomment the next one.
+    # 3. One DNS record each for node1 and node2. Delete the line platform_vip.
     #    While one of the two is off or restarts its edge, the visitors of its address get errors or wait.
-    # platform_derive_settings: true
     platform_vip: change-me
 
     # Point it at platform_vip, or with the third way at node1 and node2.

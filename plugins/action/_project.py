@@ -99,7 +99,7 @@ class ActionModule(ActionBase):
             inventory = f"inventories/{answers.environment}"
             # The hosts and the lock file follow the inventory. One that was there before may differ from these answers.
             is_new = not os.path.lexists(os.path.join(self._root, inventory, "hosts.yml"))
-            catalog = build(own_sources(), files.layout_of(answers).groups, lambda _host, variable: variable in files.switches_of(answers) or None)
+            catalog = build(own_sources(), files.layout_of(answers).groups)
             self._check_controller(answers, catalog)
             has_vault = answers.secret_store == "vault"
             self._place = password_places.for_init(self._root, answers.name, answers.environment, has_vault)

@@ -11,7 +11,7 @@ from harness import app_images, support
 from harness import kubernetes_lab as lab
 
 TRIALS = 3
-NO_WAITS = {"tier": "httpbin", "platform_canary_seconds": 0, "rollout_gate_healthy_time": 0}
+NO_WAITS = {"tier": "httpbin", "platform_canary_seconds": 0, "platform_canary_requests": 0, "rollout_gate_healthy_time": 0}
 
 
 def apps(number: int) -> dict[str, object]:

@@ -24,7 +24,7 @@ from harness import released, support, user_project, visitors
 
 RELEASED = "6e1bd402"
 APP = "web"
-NO_WAITS = {"platform_canary_seconds": 0, "rollout_gate_healthy_time": 0, "rollout_gate_interval": 0.05}
+NO_WAITS = {"platform_canary_seconds": 0, "platform_canary_requests": 0, "rollout_gate_healthy_time": 0, "rollout_gate_interval": 0.05}
 LOAD = ("wrk", "--threads=1", "--connections=16", "--duration=8s", f"--header=Host: {user_project.DOMAIN}")
 # One TLS proxy before the application's container.
 PLAIN_PROXY = """

@@ -33,7 +33,7 @@ def test_the_table_of_hosts_is_what_the_descriptors_need(row):
 def test_validation_counts_what_the_last_row_says(tmp_path):
     groups, total, sums = read_row(table("hosts")[-1])
 
-    variables = {**HERE, "platform_apps": {"web": WEB}, "platform_postgresql": True, "platform_host_memory_mib": total, "platform_address": "192.0.2.1"}
+    variables = {**HERE, "platform_apps": {"web": WEB}, "platform_host_memory_mib": total, "platform_address": "192.0.2.1"}
     tasks = [
         {"novacorrente.platform._validate": {"online": False, "fail": False}, "register": "checked"},
         {"ansible.builtin.copy": {"content": "{{ checked | to_json }}", "dest": f"{tmp_path}/checked.json"}},

@@ -35,13 +35,9 @@ ROLE_VALUES = {
 def catalog_of(tier):
     groups = {"app": ["a"], "edge": ["a", "b"], tier: list(HOSTS[tier])}
     sources = own_sources()
-    catalog, problems = with_applications(sources, APPS, "roles/app", groups, {}, "example.org", is_enabled)
+    catalog, problems = with_applications(sources, APPS, "roles/app", groups, {}, "example.org")
     assert not problems
     return selected(catalog)
-
-
-def is_enabled(_host, variable):
-    return True if variable == "platform_postgresql" else None
 
 
 class ClusterPlatform(Platform):

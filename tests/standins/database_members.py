@@ -110,7 +110,6 @@ class Site:
             "platform_address": ADDRESS,
             "platform_name": "trial",
             "platform_root": str(home / "srv"),
-            "platform_postgresql": True,
             "platform_app_secret": SEED,
             "platform_apps": apps,
             "mongodb_set_name": "set",

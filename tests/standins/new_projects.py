@@ -16,7 +16,7 @@ GIVEN = {name.removeprefix("init_"): value for name, value in DEFAULTS.items()}
 GIVEN.update(hosts="192.0.2.1", domain="shop.example.org", image="team/shop:1")
 THREE = "192.0.2.1,192.0.2.2,192.0.2.3"
 OPEN = {"tier": "edge", "ports": [80, 443], "from": ["any"]}
-# What c6f5911d wrote for one host with all services, in place of platform_derive_settings.
+# What c6f5911d wrote for one host with all services. Today these follow from the hosts.
 WRITTEN = {
     "platform_vip": "198.19.255.1",
     "probe_address": "{{ groups['edge'] | novacorrente.platform.addresses(hostvars) | first }}",
@@ -34,7 +34,6 @@ WRITTEN = {
     "platform_light_idle": True,
     "platform_state_hosts": ["node1"],
 }
-BEFORE_DERIVING = {**WRITTEN, "platform_derive_settings": None}
 
 
 def changed(settings: t.Mapping[str, t.Any], changes: t.Mapping[str, t.Any]) -> dict[str, t.Any]:

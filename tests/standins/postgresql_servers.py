@@ -122,7 +122,6 @@ class Platform:
         self.more: dict[str, t.Any] = {}
         uses = {mode: {"postgresql": {"database": "shop", "pooling": mode, "extensions": ["pg_trgm", "vector"]}} for mode in PROXIES}
         self.variables: dict[str, t.Any] = {
-            "platform_postgresql": True,
             **HERE,
             **SECRETS,
             "tier": "postgresql",

@@ -25,7 +25,7 @@ def groups_with(services: t.Sequence[str]) -> dict[str, list[str]]:
 
 
 def catalog(groups: dict[str, list[str]], stated: dict[str, t.Any], apps: dict[str, t.Any] | None = None) -> t.Any:
-    found, problems = tier.with_applications(own_sources(), apps or {"web": WEB}, "", groups, {}, "", lambda _host, name: name == "platform_postgresql")
+    found, problems = tier.with_applications(own_sources(), apps or {"web": WEB}, "", groups, {}, "")
     assert not problems
     return sizes.fitted(found, lambda host: stated.get(host, {}), 384)
 

@@ -30,7 +30,7 @@ def examples(page):
 def test_the_applications_are_valid(page):
     sources = catalog_sources.own_sources()
     groups = {source.name: ["host"] for source in sources}
-    providers = services.providers_of(catalog.build(sources, groups, lambda _host, variable: True if variable == "platform_postgresql" else None))
+    providers = services.providers_of(catalog.build(sources, groups))
     shown = examples(f"docs/guides/{page}.md")
     entries = [entry for example in shown for entry in example.get("platform_apps", {}).items()]
     assert entries

@@ -12,7 +12,6 @@ import yaml
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.inventory import Applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.one_host_settings import superseded
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.own_address import RULE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import growth, machines, typed
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import Login
@@ -96,18 +95,6 @@ class Grow:
                 hosts.set(["all", "children", group, "hosts", name], {})
         return hosts
 
-    def derive_settings(self) -> None:
-        """Removes from main.yml what earlier releases of `init` wrote for one host. No release changes by that."""
-        found = superseded(yaml.load(self.main.stored, UnrenderedLoader))
-        if found.get("platform_light_idle") is False and self.inventory.value("platform_light_idle"):
-            # Another file turns it on.
-            del found["platform_light_idle"]
-        for key, value in found.items():
-            if value is None:
-                self.main.remove_setting(key)
-            else:
-                self.main.set([key], value)
-
     def pinned_entries(self, planned: growth.Growth) -> Entries | None:
         if not planned.pinned:
             return None
@@ -128,7 +115,6 @@ class Grow:
         names = growth.free_names([*inventory.groups["all"], *inventory.groups], NEW_HOSTS)
         planned = growth.plan(self.old, names, inventory.groups, inventory.catalog, self.staying())
         self.edited_hosts(planned)
-        self.derive_settings()
         entries = self.pinned_entries(planned)
         text = "\n".join(growth_text.plan(planned, inventory.catalog, self.logins, self.address))
         if is_sure:
@@ -142,7 +128,6 @@ class Grow:
             pinning.set(["all", "children", planned.own_group], {"hosts": {self.old: {}}})
             pinning.save()
             entries.save()
-        self.main.save()
         hosts = self.edited_hosts(planned)
         for name, server in zip(names, servers, strict=True):
             hosts.set(["all", "hosts", name], {key: value for key, value in server.items() if value is not None})

@@ -41,7 +41,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sou
 )
 
 APP_ROLE = os.path.join(ROLES, "app")
-# With platform_derive_settings, their defaults in the role platform follow from the hosts.
+# Their defaults in the role platform follow from the hosts.
 DERIVED = ("platform_vip", "platform_state_hosts", "platform_light_idle")
 EDGE_OUTAGE = "each restart is an outage for the visitors of that host's address"
 
@@ -71,7 +71,7 @@ class Inventory:
 
     def derived(self, name: str) -> t.Any:
         """The default of a variable of DERIVED, for plays and plugins that lack the defaults of roles."""
-        if name not in DERIVED or not boolean(self.value("platform_derive_settings", False), strict=False):
+        if name not in DERIVED:
             return None
         variables = {**role_variables(loader_of(self.templar), os.path.join(ROLES, "platform")), **self.variables}
         try:
@@ -205,8 +205,9 @@ class Inventory:
         offers = {service: tier.descriptor["offers"] for service, tier in tiers.items()}
 
         def is_separate(service: str) -> bool:
-            variable = offers[service].get("variables", {}).get("separate", "")
-            return any(self.flag(host, variable) for host in self.groups.get(presets.group_of(tiers[service]), ())[:1])
+            tier = tiers[service]
+            hosts = self.groups.get(presets.group_of(tier), ())[:1]
+            return any(self.is_separate(host, tier.path, offers[service]) for host in hosts)
 
         uses = extension.with_data_named(theirs.get("uses"), str(theirs.get("data_name") or base), offers, is_separate)
         return extension.extended(name, found, {**theirs, "uses": uses})
@@ -255,6 +256,14 @@ class Inventory:
                 return any(self.flag(host, other) for other in others)
         return None if found is None else boolean(found, strict=False)
 
+    def is_separate(self, host: str, role: str, offer: t.Mapping[str, t.Any]) -> bool:
+        """Tells whether the service on a host gives each application its own database. ``role`` is its role's path."""
+        variable = offer.get("variables", {}).get("separate", "")
+        found = self.flag(host, variable)
+        if found is None:
+            return bool(boolean(role_variables(loader_of(self.templar), role).get(variable), strict=False))
+        return found
+
     def stated(self, host: str, names: t.Sequence[str]) -> dict[str, t.Any]:
         """Those of these variables that the inventory sets for a host. Ansible collects a host's variables at each access, so they are kept with hostvars."""
         hostvars = self.variables.get("hostvars") or {}
@@ -301,7 +310,7 @@ def with_edge_outage(catalog: Catalog, inventory: Inventory) -> Catalog:
         if entry["kind"] == "edge" and len(entry["hosts"]) > 1:
             host = entry["hosts"][0]
             vip = inventory.stated(host, ["platform_vip"]).get("platform_vip", LOCAL_VIP)
-            if vip == LOCAL_VIP and inventory.flag(host, "platform_derive_settings"):
+            if vip == LOCAL_VIP:
                 return {**catalog, name: {**entry, "update": {**entry["update"], "outage": EDGE_OUTAGE}}}
     return catalog
 

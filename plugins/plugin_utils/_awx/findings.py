@@ -36,9 +36,9 @@ class Findings:
     warnings: list[str] = dataclasses.field(default_factory=list)
 
 
-def is_on(variables: Values, name: str) -> bool:
+def is_on(variables: Values, name: str, default: bool = False) -> bool:
     """A template counts as true, since it is not evaluated."""
-    value = variables.get(name, False)
+    value = variables.get(name, default)
     return "{{" in str(value) or bool(boolean(value, strict=False))
 
 
@@ -70,12 +70,13 @@ def check_settings(found: Findings, source: str, hosts: t.Mapping[str, Values], 
     def is_off(*names: str) -> bool:
         return not all(any(is_on(variables, name) for name in names) for variables in hosts.values())
 
-    if lacks("platform_state_hosts", "platform_pki_dir") and is_off("platform_derive_settings"):
-        fix = "List the hosts that keep it in platform_state_hosts, and deploy once from this machine."
+    is_stated = any("platform_state_hosts" in variables for variables in hosts.values())
+    if is_stated and lacks("platform_state_hosts", "platform_pki_dir"):
+        fix = "Remove platform_state_hosts, and deploy once from this machine."
         found.warnings.append(f"{source} keeps the private CA on the controller, and a job has no such files. {fix}")
     if is_off("ansible_host_key_checking", "ansible_ssh_host_key_checking"):
         found.warnings.append(f"Jobs of {source} would not check SSH host keys. Set ansible_host_key_checking: true.")
-    if is_off("platform_ssh_tunnel"):
+    if not all(is_on(variables, "platform_ssh_tunnel", default=True) for variables in hosts.values()):
         fix = "List AWX's execution nodes in platform_operations_networks, or set platform_ssh_tunnel: true."
         found.warnings.append(f"Jobs of {source} connect to the databases directly. {fix}")
     for name, instead in (("ansible_user", "ssh_user"), ("ansible_ssh_private_key_file", "ssh_key")):

@@ -73,7 +73,7 @@ def routes_file(inventory: Inventory, catalog: Catalog) -> str:
     hostvars = inventory.variables["hostvars"]
     managed = list(managed_hosts(catalog, inventory.groups))
     # Without the tunnel, a run that lacks a host needs only the redirects.
-    uses_ssh = not off or boolean(inventory.value("platform_ssh_tunnel", False), strict=False)
+    uses_ssh = not off or boolean(inventory.value("platform_ssh_tunnel", True), strict=False)
     hosts = []
     for name in hosts_off.present(managed) if uses_ssh else ():
         command = ssh.command(hostvars[name])

@@ -9,10 +9,11 @@ from ...module_utils._base import stored_format
 from .._apps.load import Inventory, survey
 from .._base.places import home_of
 from .._base.values import Values
+from . import defaults
 from .model import Project
 
 # Each returns why the project must not migrate its platform yet, or nothing.
-CHECKS: tuple[t.Callable[[Project], str], ...] = ()
+CHECKS: tuple[t.Callable[[Project], str], ...] = (defaults.refusal,)
 
 
 def begins_migration(formats: t.Collection[int]) -> bool:

@@ -50,11 +50,6 @@ def layout_of(answers: Answers) -> layout.Layout:
     return found
 
 
-def switches_of(answers: Answers) -> list[str]:
-    """The variables that turn on those of the services that are off by default."""
-    return [source.descriptor["enabled"]["variable"] for source in own_sources() if source.name in answers.services and "enabled" in source.descriptor]
-
-
 def optional_images(answers: Answers) -> list[str]:
     """Those that turn a tier on. On several hosts the project sets platform_observability, whose tiers wait for them."""
     if answers.profile == "one_host":
@@ -80,7 +75,6 @@ def files_of(answers: Answers, packages: t.Sequence[str], entries: t.Sequence[t.
         "uses": dict(layout.SERVICES[name] for name in answers.services),
         "sources": sources_of(answers),
         "build": builds_of(answers).get(image_name(answers.app)),
-        "switches": switches_of(answers),
         "packages": packages,
     }
     named = dict(PROJECT)

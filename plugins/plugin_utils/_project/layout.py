@@ -39,7 +39,7 @@ class Layout:
 
     @property
     def risks(self) -> list[str]:
-        """Those of single members are not listed, since platform_derive_settings accepts them."""
+        """Those of single members are not listed, since validation accepts them."""
         return [code for group, (code, least) in RISKS.items() if 1 < len(self.groups.get(group, ())) < least]
 
 

@@ -11,23 +11,19 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from .._base.one_host_settings import RISKS
 from . import layout
 
 Groups = t.Mapping[str, t.Sequence[str]]
 ACCEPTED_RISKS, ACCEPTED_OUTAGES = "platform_accept_risks", "rollout_accept_outages"
-SWITCHES = {"postgresql": "platform_postgresql"}
-SEPARATE = "redis_separate_databases"
 # The variables that `plan` reads.
-VARIABLES = ("platform_derive_settings", ACCEPTED_RISKS, ACCEPTED_OUTAGES, SEPARATE, *SWITCHES.values())
+VARIABLES = (ACCEPTED_RISKS, ACCEPTED_OUTAGES)
 
 
 @dataclasses.dataclass
 class Addition:
-    """``groups`` are new, ``switches`` become true, and each list in ``items`` gets one more."""
+    """``groups`` are new, and each list in ``items`` gets one more."""
 
     groups: dict[str, list[str]] = dataclasses.field(default_factory=dict)
-    switches: list[str] = dataclasses.field(default_factory=list)
     items: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
@@ -52,18 +48,11 @@ def plan(service: str, groups: Groups, stated: t.Mapping[str, t.Any], hosts: t.S
     # `init` leaves them out on a small host without a database.
     if not groups.get("backup"):
         found.groups["backup"] = list(groups.get("ops") or members)[:1]
-    if service in SWITCHES and stated.get(SWITCHES[service]) is not True:
-        found.switches.append(SWITCHES[service])
-    if service == "redis" and SEPARATE not in stated:
-        found.switches.append(SEPARATE)
-    is_derived = stated.get("platform_derive_settings") is True
     wanted = {}
     for code in layout.Layout({}, {service: members}).risks:
         wanted[ACCEPTED_RISKS] = code
-    if len(members) == 1 and not is_derived:
-        wanted[ACCEPTED_RISKS] = RISKS[service]
     # A written list of outages replaces the derived one.
-    if len(members) == 1 and (not is_derived or ACCEPTED_OUTAGES in stated):
+    if len(members) == 1 and ACCEPTED_OUTAGES in stated:
         wanted[ACCEPTED_OUTAGES] = service
     for variable, item in wanted.items():
         if item not in (stated.get(variable) or ()):

@@ -105,8 +105,7 @@ def _check_vip(findings: Findings, hosts: Hosts, edges: t.Container[str], owners
             )
         if host in edges and not values.get("edge_load_balancer_networks"):
             address = as_address(values.get("platform_address"))
-            may_be_local = values.get("platform_derive_settings") is True or sum(name in edges for name in hosts) == 1
-            if address is not None and not _near(vip, address) and not (str(vip) == LOCAL_VIP and may_be_local):
+            if address is not None and not _near(vip, address) and str(vip) != LOCAL_VIP:
                 findings.add(
                     "VIP_OTHER_NETWORK",
                     f"platform_vip {vip} seems to be outside the edge hosts' network, where they cannot hold it.",

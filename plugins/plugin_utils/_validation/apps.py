@@ -78,7 +78,8 @@ def check_apps(
                 images.setdefault(app["image"], {}).setdefault(name, []).append(host)
 
     def separate(service: str) -> bool:
-        return bool(view(first).flag(providers[service]["hosts"][0], providers[service]["offers"]["variables"].get("separate", "")))
+        provider = providers[service]
+        return view(first).is_separate(provider["hosts"][0], provider["path"], provider["offers"])
 
     placed = {name: entry["hosts"] for name, entry in catalog.items()}
     shared = [*sharing.volume_problems(apps, placed), *sharing.database_problems(apps, providers, separate)]

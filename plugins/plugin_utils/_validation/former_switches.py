@@ -11,6 +11,9 @@ from .findings import Findings
 # Projects set these to true, which is accepted and has no effect. Each has the step for one that had it off.
 ALWAYS_ON = {
     "platform_alert_routing": "Remove it. Alerts still go to platform_alert_email_to and platform_alert_webhook_url.",
+    "platform_derive_settings": "Remove it. To keep what it did, set platform_light_idle: false, "
+    "platform_state_hosts: [] and rollout_accept_outages: [], unless the inventory sets them.",
+    "platform_postgresql": "Remove it. The platform runs PostgreSQL on the hosts of the group postgresql, so rename that group if it has your own servers.",
 }
 
 

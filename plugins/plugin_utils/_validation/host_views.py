@@ -88,9 +88,6 @@ class Resolver:
                     self.resolve(view, role, entry)
             # check_apps names the application and the key, and shows no secret.
             view.problems.pop("platform_apps", None)
-            # Without platform_derive_settings its default is empty, and an edge needs a value.
-            if "platform_vip" not in raw and not view.values.get("platform_vip"):
-                view.values.pop("platform_vip", None)
             views.append(view)
         return views
 

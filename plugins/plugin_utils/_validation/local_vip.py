@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What cannot work with the local virtual address of platform_derive_settings.
+"""What cannot work with the local virtual address.
 
 Private to this collection.
 """
@@ -19,7 +19,7 @@ FREE = "a free address in the network of the edge hosts"
 def check_local_vip(findings: Findings, hosts: Hosts, catalog: Catalog) -> None:
     edges = edge_hosts(catalog)
     values = hosts.get(edges[0], {}) if edges else {}
-    if values.get("platform_derive_settings") is not True or values.get("platform_vip") != LOCAL_VIP:
+    if values.get("platform_vip") != LOCAL_VIP:
         return
 
     def refuse(cause: str, concerned: list[str], accepted: str, otherwise: str) -> None:

@@ -25,33 +25,13 @@ from .report import heading, in_full, warning_line
 
 CODE = "PROTECTION_OFF"
 DOCTOR = "`corrente doctor`"
-
-
-class Notice(t.NamedTuple):
-    """An inventory that sets `variable` or one of `others`, to any value, has decided."""
-
-    variable: str
-    others: tuple[str, ...]
-    default: str
-    message: str
-    fix: str
-
-
-NOTICES = (
-    Notice(
-        "platform_security_profile",
-        ("host_hardening", "edge_waf_mode"),
-        "basic",
-        "The web application firewall and the hardening of hosts are off.",
-        "Set it to standard (docs/guides/security.md).",
-    ),
-    Notice(
-        "platform_observability",
-        ("platform_small_monitoring", "platform_self_healing", "platform_service_metrics", "platform_central_logs"),
-        "false",
-        "Self-healing, uptime, central logs and most alerts of the databases are off.",
-        "Set it to true, or platform_small_monitoring on one host. Both need the group prometheus (docs/guides/monitoring.md).",
-    ),
+# An inventory that sets one of these, to any value, has decided on monitoring.
+MONITORING = (
+    "platform_observability",
+    "platform_small_monitoring",
+    "platform_self_healing",
+    "platform_service_metrics",
+    "platform_central_logs",
 )
 
 
@@ -61,13 +41,15 @@ def marker(inventory: str, name: str) -> pathlib.Path:
 
 def check_protections(findings: Findings, stated: t.Container[str], inventory: str) -> None:
     """`stated` has the names of the variables that the inventory sets, and `inventory` is its directory."""
-    for notice in NOTICES:
-        if any(name in stated for name in (notice.variable, *notice.others)):
-            continue
-        if inventory and os.path.exists(marker(inventory, notice.variable)):
-            continue
-        fix = f"{notice.fix} To keep them off, set it to {notice.default}. This is shown once in each checkout."
-        findings.add(CODE, notice.message, variable=notice.variable, value="not set", fix=fix)
+    variable = MONITORING[0]
+    if any(name in stated for name in MONITORING) or (inventory and os.path.exists(marker(inventory, variable))):
+        return
+    message = "Self-healing, uptime, central logs and most alerts of the databases are off."
+    fix = (
+        "Set it to true, or platform_small_monitoring on one host. Both need the group prometheus "
+        "(docs/guides/monitoring.md). To keep them off, set it to false. This is shown once in each checkout."
+    )
+    findings.add(CODE, message, variable=variable, value="not set", fix=fix)
 
 
 def check_missing_images(findings: Findings, waiting: t.Iterable[t.Mapping[str, t.Any]], inventory: str) -> None:

@@ -54,11 +54,10 @@ def few_member_codes(entry: Entry) -> list[str]:
 
 
 def accept_single_members(hosts: t.Mapping[str, dict[str, t.Any]], catalog: Catalog) -> None:
-    """With platform_derive_settings, adds the risks of tiers with one member to those that each host accepts."""
+    """Adds the risks of tiers with one member to those that each host accepts."""
     codes = [code for entry in catalog.values() if len(entry["hosts"]) == 1 for code in few_member_codes(entry)]
     for values in hosts.values():
-        if values.get("platform_derive_settings") is True:
-            values["platform_accept_risks"] = list(dict.fromkeys([*risks_of(values), *codes]))
+        values["platform_accept_risks"] = list(dict.fromkeys([*risks_of(values), *codes]))
 
 
 def accept_risks(findings: t.Sequence[Finding], hosts: Hosts, undecided: t.Container[str] = ()) -> list[Finding]:

@@ -9,14 +9,20 @@ from __future__ import annotations
 import typing as t
 
 from .._base import lock_hosts
-from .._base.one_host_settings import Settings, first_edge_addresses, listed
+from .._base.values import Values
 from .._catalog.catalog import Catalog
 from .findings import Findings
 from .risks import few_member_codes
 from .wording import listing, show
 
 
-def check_superseded(findings: Findings, stated: Settings, catalog: Catalog, three: t.Sequence[str]) -> None:
+def listed(settings: Values, name: str) -> list[t.Any]:
+    """Returns the items of a list, and none of a template, which is the user's own."""
+    value = settings.get(name)
+    return list(value) if isinstance(value, (list, tuple)) else []
+
+
+def check_superseded(findings: Findings, stated: Values, catalog: Catalog, three: t.Sequence[str]) -> None:
     """``stated`` has the inventory's variables, unrendered. ``three`` are the hosts that would keep the lock.
 
     It runs after the checks of the clusters, whose findings show which risks are still taken.
@@ -28,15 +34,11 @@ def check_superseded(findings: Findings, stated: Settings, catalog: Catalog, thr
         findings.add("SETTING_SUPERSEDED", message, variable=variable, value=show(stated[variable]), fix=fix)
 
     if 0 < len(listed(stated, "platform_state_hosts")) < lock_hosts.COUNT:
-        fix = f"Set platform_state_hosts: [{', '.join(three)}]."
-        if stated.get("platform_derive_settings") is True:
-            fix = "Remove platform_state_hosts."
-        warn("platform_state_hosts", "While a host with a copy of the CA is off, nobody can deploy or roll back.", fix)
+        message = "While a host with a copy of the CA is off, nobody can deploy or roll back."
+        warn("platform_state_hosts", message, "Remove platform_state_hosts.")
     if stated.get("rollout_keeper"):
         message = "One host keeps the lock. While it is off, nobody can deploy or roll back."
         warn("rollout_keeper", message, f"Remove rollout_keeper. Then {listing(three)} keep the lock.")
-    for name in first_edge_addresses(stated):
-        warn(name, f"{name} names the first edge host, also while that is off.", f"Remove {name}.")
 
     spared = [name for name, entry in catalog.items() if len(entry["hosts"]) > 1]
     unneeded = {code for name in spared for code in few_member_codes(catalog[name])} - set(findings.codes())

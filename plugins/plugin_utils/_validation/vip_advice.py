@@ -10,7 +10,7 @@ WAYS = (
     "1: On rented servers, use your provider's load balancer: set platform_vip to its address, with "
     "edge_load_balancer_networks and edge_proxy_protocol (docs/guides/domains.md#a-load-balancer). "
     "2: In your own network, set platform_vip to a free address beside those of the edge hosts. "
-    "3: For one DNS record for each edge host, remove platform_vip, and set `platform_derive_settings: true`."
+    "3: For one DNS record for each edge host, remove platform_vip."
 )
 # These are about a way that was chosen, or about the name. They have advice of their own.
 SPECIFIC = ("VIP_LOCAL", "VIP_CHANGED", "VARIABLE_UNKNOWN")

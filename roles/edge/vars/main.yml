@@ -18,8 +18,7 @@ __edge_ciphers: "ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-RSA-AES128-GCM-SHA256:ECDHE
 # No other host could take the local virtual address over, so a check of the edge would be of no use to keepalived.
 __edge_keeps_address: "{{ platform_light_idle | bool and platform_vip == __platform_local_vip }}"
 # Each of several hosts holds the local virtual address for itself: they are no VRRP peers, and hand nothing over.
-__edge_apart: >-
-  {{ platform_derive_settings | bool and platform_vip == __platform_local_vip and groups['edge'] | length > 1 }}
+__edge_apart: "{{ platform_vip == __platform_local_vip and groups['edge'] | length > 1 }}"
 
 # HAProxy tries a request on this many members at most, nginx waits for all of them.
 __edge_tries: 3

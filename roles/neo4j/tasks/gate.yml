@@ -9,9 +9,8 @@
     previous_password: "{{ neo4j_previous_password | default(omit) }}"
     ca_file: "{{ platform_pki_dir }}/ca.crt"
     outbox: "{{ __neo4j_gate_outbox if neo4j_applier | bool and __neo4j_appliers_run else omit }}"
-    # The operator has accepted that a restart of the only member is an outage. The plan announces it.
-    min_available: "{{ 0 if groups['neo4j'] | length == 1
-      and (platform_derive_settings | bool or 'NEO4J_SINGLE' in platform_accept_risks) else omit }}"
+    # A restart of the only member is an outage. The plan announces it.
+    min_available: "{{ 0 if groups['neo4j'] | length == 1 else omit }}"
     # Seconds. The first question that a Java machine is asked after its start takes several where the processors are busy.
     timeout: 15
   register: neo4j_gate

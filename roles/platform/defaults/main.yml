@@ -7,14 +7,13 @@ platform_address: "{{ ansible_host | default(inventory_hostname) | novacorrente.
 __platform_ip: "{{ platform_address | novacorrente.platform.ipv4 }}"
 __platform_hosts: "{{ lookup('novacorrente.platform._hosts', 'names') }}"
 platform_domain: platform.example.org
-platform_derive_settings: false
 # LOCAL_VIP of plugins/plugin_utils/_base/addresses.py. Only the edge host itself reaches this address.
 __platform_local_vip: 198.19.255.1
-platform_vip: "{{ __platform_local_vip if platform_derive_settings | bool else '' }}"
+platform_vip: "{{ __platform_local_vip }}"
 platform_s3_address: ""
 platform_time_zone: Etc/UTC
 platform_operations_networks: []
-platform_ssh_tunnel: false
+platform_ssh_tunnel: true
 # The file with the tunnel's routes, and the environment of a task that runs on the controller and connects to a service.
 __platform_tunnel: "{{ lookup('novacorrente.platform._hosts', 'tunnel') if __platform_diverts else '' }}"
 __platform_tunnel_environment: >-
@@ -30,8 +29,7 @@ platform_registry_username: platform
 platform_images: {}
 platform_pki_dir: "{{ lookup('novacorrente.platform.state', 'pki') }}"
 platform_verified_backup: "{{ lookup('novacorrente.platform.state', 'verified_backup') }}"
-platform_state_hosts: >-
-  {{ lookup('novacorrente.platform._hosts', 'lock hosts') if platform_derive_settings | bool else [] }}
+platform_state_hosts: "{{ lookup('novacorrente.platform._hosts', 'lock hosts') }}"
 platform_inventory_source: ""
 platform_make_missing: false
 platform_presets: true
@@ -122,7 +120,7 @@ platform_host_memory_mib: 0
 platform_memory_reserve_mib: 384
 platform_clock_tolerance: 5
 platform_secure_logging: true
-platform_security_profile: basic
+platform_security_profile: standard
 platform_fast_path: true
 platform_module_cache: true
 platform_people: []
@@ -202,16 +200,13 @@ platform_restart: ""
 platform_scrape_seconds: "{{ 15 if platform_small_monitoring | bool else 5 }}"
 platform_health_check_factor: 1
 # Many templates read this, so a small inventory needs no lookup.
-platform_light_idle: >-
-  {{ platform_derive_settings | bool
-     and (groups['all'] | length <= 3 or lookup('novacorrente.platform._hosts', 'names') | length <= 3) }}
+platform_light_idle: "{{ groups['all'] | length <= 3 or lookup('novacorrente.platform._hosts', 'names') | length <= 3 }}"
 # Containers with this annotation share one shim of containerd, as those of a pod do.
 __platform_shared_shim: io.containerd.runc.v2.group=novacorrente
 __platform_on_demand: /bin/bash /usr/local/lib/platform/on-demand
 platform_canary_seconds: 60
-platform_canary_requests: "{{ 0 if __platform_sets_waits else 20 }}"
+platform_canary_requests: 20
 # hostvars lacks the defaults of roles.
-__platform_sets_waits: "{{ 'platform_canary_seconds' in hostvars[inventory_hostname] or 'rollout_gate_healthy_time' in hostvars[inventory_hostname] }}"
 __platform_quick_interval: "{{ hostvars[inventory_hostname].rollout_gate_interval | default(0.5) | float }}"
 platform_canary_patience: 300
 platform_canary_metrics: {}

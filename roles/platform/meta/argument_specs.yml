@@ -81,21 +81,13 @@ argument_specs:
         elements: str
         default: []
         description: Names that O(platform_zone) may have. Empty means that any name is accepted.
-      platform_derive_settings:
-        type: bool
-        default: false
-        description:
-          - Derives O(platform_vip), O(platform_state_hosts), O(platform_light_idle) and C(rollout_accept_outages) from
-            the hosts, unless the inventory states them. C(init) sets it.
-          - A tier with one member then has that risk accepted, in addition to O(platform_accept_risks).
       platform_vip:
         type: str
-        default: The local one if settings are derived
+        default: The local virtual address
         description:
           - Virtual IP address that the edge hosts share; clients connect to it. In the network of the edge hosts, and no host's own.
-          - A group C(edge) needs it. With C(edge_load_balancer_networks) it is the address of the load balancer.
-          - With O(platform_derive_settings) the default is the local virtual address V(198.19.255.1). Visitors then
-            use the own address of each edge host.
+          - With C(edge_load_balancer_networks) it is the address of the load balancer.
+          - The default is the local virtual address V(198.19.255.1). Visitors then use the own address of each edge host.
       platform_s3_address:
         type: str
         default: ''
@@ -135,11 +127,11 @@ argument_specs:
       platform_security_profile:
         type: str
         choices: [basic, hardened, standard, strict]
-        default: basic
+        default: standard
         description:
           - Sets the defaults of C(host_hardening), C(edge_tls_curves), C(edge_waf_mode) and C(edge_ban_after).
           - V(hardened) hardens hosts and TLS, and the web application firewall only logs. With V(strict) it blocks, and repeat offenders are banned.
-          - V(standard), which C(init) writes, is V(hardened) with a firewall that blocks attacks in the URL and headers, and only logs those in bodies.
+          - V(standard) is V(hardened) with a firewall that blocks attacks in the URL and headers, and only logs those in bodies.
           - All three need an nginx image with ModSecurity.
       platform_domain:
         type: str
@@ -156,8 +148,8 @@ argument_specs:
         description: Networks in CIDR form that reach consoles and databases directly. Without C(platform_ssh_tunnel), the controller must be in one of them.
       platform_ssh_tunnel:
         type: bool
-        default: false
-        description: Whether the controller reaches the hosts' services through SSH, so that it needs no other port. C(init) turns it on.
+        default: true
+        description: Whether the controller reaches the hosts' services through SSH, so that it needs no other port.
       platform_container_networks:
         type: str
         default: 198.19.0.0/17
@@ -201,7 +193,7 @@ argument_specs:
       platform_state_hosts:
         type: list
         elements: str
-        default: The lock hosts if settings are derived
+        default: The lock hosts
         description: Hosts that keep an encrypted copy of the CA and of the record of verified backups, so that a job needs no lasting directory. One or three.
       platform_make_missing:
         type: bool
@@ -383,9 +375,6 @@ argument_specs:
         type: str
         default: ""
         description: A tier or application whose members are restarted, one after the other, even if nothing about them changed. For the command line.
-      platform_postgresql:
-        type: bool
-        description: Whether the platform runs PostgreSQL on the hosts of the group C(postgresql). Without it that group is left alone.
       platform_observability:
         type: bool
         default: false
@@ -430,8 +419,8 @@ argument_specs:
       platform_light_idle:
         type: bool
         description:
-          - Uses less processor time and memory while idle. It is off by default.
-          - With O(platform_derive_settings) it is on for up to three hosts. State it before you add a fourth.
+          - Uses less processor time and memory while idle.
+          - By default it is on for up to three hosts. State it before you add a fourth.
           - The engine checks most containers every four minutes, and the healer asks their ports in between.
           - Changing it restarts the edge, PostgreSQL and Redis, and releases the applications again.
       platform_health_check_factor:
@@ -446,10 +435,10 @@ argument_specs:
         description: Seconds that the first new member of an application has to do well before the others follow, or on one host before the old release stops.
       platform_canary_requests:
         type: int
+        default: 20
         description: >-
           Requests of visitors after which an application's canary may end early. V(0) makes all gates and canaries
-          take their full time, one member at a time. The default is 20, or V(0) if the inventory sets
-          C(platform_canary_seconds) or C(rollout_gate_healthy_time).
+          take their full time, one member at a time.
       platform_canary_patience:
         type: int
         default: 300

@@ -28,4 +28,4 @@ redis_acl_passwords:
   platform-probe: "{{ (redis_admin_password ~ ':probe') | hash('sha256') }}"
   backup: "{{ backup_redis_password if groups['backup'] | default([]) else '' }}"
 redis_second_passwords: {}
-redis_separate_databases: false
+redis_separate_databases: true

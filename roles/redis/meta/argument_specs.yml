@@ -104,9 +104,9 @@ argument_specs:
         description: Password of each user of O(redis_acl). One whose password is empty does not exist, as C(backup) without a group C(backup).
       redis_separate_databases:
         type: bool
-        default: false
+        default: true
         description: >-
-          Each application that names no `database` in `uses` gets one of its own. Otherwise it is in database 0, with all others. New projects have this on.
+          Each application that names no `database` in `uses` gets one of its own. Otherwise it is in database 0, with all others.
           Before you turn it on, give `database: shared` to each application that has keys to keep.
       redis_second_passwords:
         type: dict

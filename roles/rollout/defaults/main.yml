@@ -1,9 +1,7 @@
 ---
 # Each variable is documented in meta/argument_specs.yml.
 rollout_policy: strict
-rollout_accept_outages: >-
-  {{ lookup('novacorrente.platform._hosts', 'single tiers')
-     if platform_derive_settings | default(false) | bool else [] }}
+rollout_accept_outages: "{{ lookup('novacorrente.platform._hosts', 'single tiers') }}"
 rollout_forced_because: ""
 rollout_gate_interval: 2.0
 rollout_gate_healthy_time: 30.0

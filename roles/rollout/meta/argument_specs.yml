@@ -14,11 +14,10 @@ argument_specs:
       rollout_accept_outages:
         type: list
         elements: str
-        default: All tiers with one member if settings are derived
+        default: All tiers with one member
         description:
           - Tiers that may restart although they have only one member. The plan announces the outage instead of
             refusing it.
-          - The default is empty without C(platform_derive_settings).
       rollout_policy:
         description:
           - What a gate does with findings. V(strict) tolerates none, V(no_worse) tolerates those that were there before the rollout, V(forced)
@@ -39,8 +38,7 @@ argument_specs:
       rollout_gate_healthy_time:
         description: >-
           Seconds for which a member that came back must be healthy without a break before the next one goes.
-          Unless you set it, the collection's own gates end as soon as they have enough evidence, see
-          C(platform_canary_requests).
+          The collection's own gates end as soon as they have enough evidence, unless C(platform_canary_requests) is 0.
         type: float
         default: 30.0
       rollout_gate_deadline:

@@ -86,6 +86,6 @@ def deploy_last_release() -> None:
 def shorten_waits() -> None:
     """Gives the next run the lab's waits, and its allowance for direct clients that give up after a second."""
     lab = yaml.safe_load((support.LAB_INVENTORY / "group_vars/all/lab.yml").read_text())
-    settings = {name: lab[name] for name in ("rollout_gate_healthy_time", "rollout_gate_interval", "probe_budget")}
+    settings = {name: lab[name] for name in ("platform_canary_requests", "rollout_gate_healthy_time", "rollout_gate_interval", "probe_budget")}
     settings["probe_budget"]["websocket"] = {"gap": 5}
     write_files(DEMO.inventory, {"group_vars/all/waits.yml": {**settings, "platform_canary_seconds": 10}})

@@ -113,8 +113,10 @@ def write_inventory(**variables: t.Any) -> None:
         "platform_operations_networks": [f"{NETWORK}.1/32"],
         "edge_unlimited_networks": [f"{NETWORK}.1/32"],
         "platform_canary_seconds": 5,
-        "platform_postgresql": True,
-        "platform_accept_risks": ["POSTGRESQL_TOO_FEW_MEMBERS"],
+        "platform_security_profile": "basic",
+        "platform_ssh_tunnel": False,
+        "platform_light_idle": False,
+        "platform_state_hosts": [],
         "platform_images": {image["name"]: f"{REGISTRY}/{image['name']}@{image['digest']}" for image in images},
         "registry_images": images,
     }

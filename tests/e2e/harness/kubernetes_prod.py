@@ -24,6 +24,7 @@ CLUSTER = Cluster(support.LAB, {NODE: NODE_ADDRESS}, NODE_FOLDER / "admin.conf",
 SETTINGS = {
     "edge_unlimited_networks": [f"{lab_hosts.CONTROLLER}/32"],
     "platform_canary_seconds": 10,
+    "platform_canary_requests": 0,
     "rollout_gate_healthy_time": 3,
     "rollout_gate_interval": 0.5,
     # Answers are slow while pods start, and the direct clients give up after a second. No visitor's request may fail.

@@ -23,6 +23,7 @@ SETTINGS = {
     "platform_operations_networks": ["198.18.0.1/32"],
     # No client depends on these hosts, so a new member is watched only briefly.
     "platform_canary_seconds": 5,
+    "platform_canary_requests": 0,
     "rollout_gate_healthy_time": 3,
     "rollout_gate_interval": 0.5,
 }

@@ -21,7 +21,15 @@ from harness import app_images, lab_hosts, lab_images, support
 HOSTS = {"new1": 55, "new2": 56, "new3": 57}
 DOMAIN = "shop.lab.test"
 # What the lab's small containers need.
-LAB_SETTINGS = ("platform_canary_seconds", "rollout_gate_healthy_time", "rollout_gate_interval", "edge_unlimited_networks", "mongodb_open_files", "probe_rates")
+LAB_SETTINGS = (
+    "platform_canary_seconds",
+    "platform_canary_requests",
+    "rollout_gate_healthy_time",
+    "rollout_gate_interval",
+    "edge_unlimited_networks",
+    "mongodb_open_files",
+    "probe_rates",
+)
 SECONDS = 1800
 
 

@@ -13,7 +13,12 @@ import pytest
 from harness import one_host, parts
 
 # The journey and the tutorial keep the default waits, with which a release takes two minutes.
-QUICK = {"platform_canary_seconds": 5, "rollout_gate_healthy_time": 3, "rollout_gate_interval": 1}
+QUICK = {
+    "platform_canary_seconds": 5,
+    "rollout_gate_healthy_time": 3,
+    "rollout_gate_interval": 1,
+    "platform_canary_requests": 0,
+}
 
 
 def pytest_generate_tests(metafunc):

@@ -23,7 +23,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
         notes = notes_site.Notes(project, HOSTS)
         assert f"version {VERSION}" in notes.said("--version")
         notes.init()
-        notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1})
+        notes.site.write(quick={"platform_canary_seconds": 1, "rollout_gate_healthy_time": 1, "platform_canary_requests": 0})
         notes.corrente("deploy")
         with notes.unnoticed("before the upgrade"):
             pass

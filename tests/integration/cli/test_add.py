@@ -131,7 +131,7 @@ def test_a_service_is_added_once_and_the_lines_of_the_user_stay(shop):
     after = shop.contents()
     added = '      DATABASE_URL: "${postgresql.url}"\n    uses: [postgresql]\n'
     assert after[f"{ALL}/apps.yml"] == before[f"{ALL}/apps.yml"] + added
-    assert after[f"{ALL}/main.yml"] == before[f"{ALL}/main.yml"] + "platform_postgresql: true\n"
+    assert after[f"{ALL}/main.yml"] == before[f"{ALL}/main.yml"]
     hosts, group = "inventories/prod/hosts.yml", "    postgresql:\n      hosts:\n        node1: {}\n"
     assert after[hosts] == before[hosts] + group
     assert "postgresql" in yaml.safe_load(after[f"{ALL}/images.lock.yml"])["registry_locked"]
@@ -141,16 +141,15 @@ def test_a_service_is_added_once_and_the_lines_of_the_user_stay(shop):
     assert not (shop.home / "ssh.log").exists()
 
 
-def test_an_older_project_gets_the_code_and_the_secrets_and_keeps_its_own_variable(shop):
+def test_an_older_project_gets_the_outage_and_the_secrets_and_keeps_its_own_variable(shop):
     settings = {**WRITTEN, "platform_accept_risks": ["EDGE_TOO_FEW_HOSTS"], "rollout_accept_outages": ["edge"]}
-    shop.edit(f"{ALL}/main.yml", "platform_derive_settings: true\n", yaml.safe_dump(settings))
+    shop.edit(f"{ALL}/main.yml", "platform_name:", f"{yaml.safe_dump(settings)}platform_name:")
     shop.edit(f"{ALL}/apps.yml", "hosts: app\n", "hosts: app\n    env: {REDIS_URL: 'redis://cache.example.org'}\n")
     secrets = {name: value for name, value in shop.vault().items() if not name.startswith("redis_")}
     password = shop.password_file.read_bytes().strip()
     (shop.project / ALL / "vault.yml").write_bytes(files.new_vault(secrets, password))
     shown = shop.succeed(CORRENTE, "add", "redis")
     after, vault = shop.contents(), shop.vault()
-    assert "- EDGE_TOO_FEW_HOSTS\n- REDIS_TOO_FEW_NODES\n" in after[f"{ALL}/main.yml"]
     assert "- edge\n- redis\n" in after[f"{ALL}/main.yml"]
     assert "keeps its own REDIS_URL" in shown and "redis://cache.example.org" in after[f"{ALL}/apps.yml"]
     assert secrets.items() < vault.items() and not any(value in shown for value in vault.values())
@@ -190,7 +189,7 @@ def test_bad_input_changes_nothing(first, words, said):
     [
         ("apps.yml", "    hosts: app\n", "    hosts: app\n    uses: '{{ [] }}'\n", "is a template"),
         ("main.yml", "registry_sources: {}", "registry_sources: {redis: docker.io/team/absent:1}", "as it was"),
-        ("main.yml", "platform_security_profile: standard", "platform_security_profile: other", "as it was"),
+        ("main.yml", "platform_name:", "platform_security_profile: other\nplatform_name:", "as it was"),
     ],
     ids=["an entry that cannot be edited", "an image that is missing", "an inventory that is not valid"],
 )

@@ -8,7 +8,7 @@ import shutil
 import subprocess
 
 import pytest
-from new_projects import BEFORE_DERIVING, OPEN, THREE, new_project
+from new_projects import OPEN, THREE, WRITTEN, new_project
 from plays import REPOSITORY
 from templates import inventory, render
 
@@ -35,8 +35,8 @@ def validate(path, *words):
 def test_one_host_has_the_same_findings_with_written_and_derived_settings(tmp_path):
     services = "postgresql,mongodb,redis,neo4j,minio"
     new = validate(new_project(tmp_path / "new", services=services))
-    old = validate(new_project(tmp_path / "old", BEFORE_DERIVING, services=services))
-    assert new[:2] == old[:2] and set(BEFORE_DERIVING["platform_accept_risks"]) == new[0] | new[1], new[2]
+    old = validate(new_project(tmp_path / "old", WRITTEN, services=services))
+    assert new[:2] == old[:2] and set(WRITTEN["platform_accept_risks"]) == new[0] | new[1], new[2]
 
 
 @pytest.mark.parametrize(
@@ -44,7 +44,6 @@ def test_one_host_has_the_same_findings_with_written_and_derived_settings(tmp_pa
     [
         ({}, set()),
         (BALANCER, {"VIP_LOCAL"}),
-        ({"platform_derive_settings": None}, {"VARIABLE_MISSING"}),
         ({"platform_apps": {"web": {"image": "shop:1", "hosts": "lost"}}, "platform_ssh_tunnel": False}, WRONG_APP),
     ],
 )
@@ -61,15 +60,13 @@ def test_what_the_command_hands_to_its_playbook_is_no_unknown_variable(tmp_path)
 
 
 def test_the_settings_of_one_host_are_named_on_three(tmp_path):
-    settings = {**BEFORE_DERIVING, "platform_vip": "192.0.2.100", "rollout_keeper": "node1"}
+    settings = {**WRITTEN, "platform_vip": "192.0.2.100", "rollout_keeper": "node1"}
     path = new_project(tmp_path, settings, {"ops": ["node1"]}, hosts=THREE, vip="192.0.2.100", services="redis,minio")
     codes, accepted, shown = validate(path)
     assert (codes, accepted) == ({"SETTING_SUPERSEDED"}, {"MINIO_TOO_FEW_NODES"}), shown
     for fix in (
-        "Set platform_state_hosts: [node1, node2, node3].",
+        "Remove platform_state_hosts.",
         "Remove rollout_keeper.",
-        "Remove probe_address.",
-        "Remove prometheus_uptime_address.",
         "Remove EDGE_TOO_FEW_HOSTS and REDIS_TOO_FEW_NODES from platform_accept_risks.",
         "Remove edge, redis and minio from rollout_accept_outages.",
     ):

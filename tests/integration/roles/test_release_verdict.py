@@ -105,7 +105,7 @@ def both(running, case, visitors):
 
 
 def test_the_gates_here_have_the_defaults():
-    assert DEFAULTS["platform_canary_seconds"] == SECONDS and str(REQUESTS) in DEFAULTS["platform_canary_requests"]
+    assert DEFAULTS["platform_canary_seconds"] == SECONDS and DEFAULTS["platform_canary_requests"] == REQUESTS
 
 
 @pytest.mark.parametrize("name", CASES)

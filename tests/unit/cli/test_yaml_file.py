@@ -9,24 +9,6 @@ from corrente.yaml_file import YamlFile
 @pytest.mark.parametrize(
     ("before", "after"),
     [
-        ("a: 1\n# One.\n# Two.\nold: [1]\n# Three.\nb: 2\n", "a: 1\n# Three.\nb: 2\n"),
-        ("# The file.\n\nold: 1\n# Older.\nolder: 2\n", "# The file.\n\n# Older.\nolder: 2\n"),
-        ("a: !vault x\r\n# One.\r\nold: 1\r\nb: 2\r\n", "a: !vault x\r\nb: 2\r\n"),
-        ('a: "x\n# y\nold: z"\nold: 1\nb: 2\n', 'a: "x\n# y\nold: z"\nb: 2\n'),
-    ],
-)
-def test_a_setting_is_removed_with_its_comment(tmp_path, before, after):
-    path = tmp_path / "main.yml"
-    path.write_bytes(before.encode())
-    file = YamlFile(path)
-    file.remove_setting("old")
-    file.save()
-    assert path.read_bytes().decode() == after
-
-
-@pytest.mark.parametrize(
-    ("before", "after"),
-    [
         ("a: [x,  y]  # Ours.\n", "a: [x,  y, new]  # Ours.\n"),
         ("a:\n  # One.\n  - x  # Two.\nb: 1\n", "a:\n  # One.\n  - x  # Two.\n  - new\nb: 1\n"),
         ("a:\r\n- x\r\n", "a:\r\n- x\r\n- new\r\n"),

@@ -21,7 +21,7 @@ def variables(uses, running=None, former=None, **more):
     groups, hostvars = inventory()
     groups = {**{name: groups[name] for name in TIERS if name in groups}, "postgresql": groups["redis"]}
     facts = {"ansible_local": {"platform": {"apps": {"web": running} if running else {}, "former": former or {}}}}
-    own = {"ansible_facts": facts, "platform_postgresql": True}
+    own = {"ansible_facts": facts}
     hostvars = {host: {**values, **own} for host, values in hostvars.items()}
     apps = {"web": {"image": "images.example.org/shop:1", "hosts": "edge", "uses": uses}}
     given = {"groups": groups, "hostvars": hostvars, "platform_apps": apps}

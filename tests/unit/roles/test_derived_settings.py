@@ -1,17 +1,16 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What platform_derive_settings gives to roles, plays and plugins."""
+"""What the settings that follow from the hosts give to roles, plays and plugins."""
 
 import re
 
 import pytest
 from ansible.template import Templar, trust_as_template
-from new_projects import BEFORE_DERIVING, OPEN, THREE, WRITTEN, changed, new_project
+from new_projects import OPEN, THREE, WRITTEN, new_project
 from templates import LOADER, REPOSITORY, evaluate, inventory, render
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import addresses, hosts_off
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.one_host_settings import superseded
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import load_roles, read_yaml
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 
@@ -49,13 +48,9 @@ def public_rules(of):
     return re.findall(r"proto-dst \{ (.*) \}(?: ct original ip daddr (\S+))? goto public", text)
 
 
-@pytest.mark.parametrize("is_light", [True, None], ids=["c6f5911d", "0.3.0"])
-def test_a_project_that_loses_its_written_settings_keeps_its_files(project, is_light):
-    before = changed(WRITTEN, {"platform_light_idle": is_light})
-    after = changed(before, superseded(before))
-    assert after == {"platform_derive_settings": True, **({} if is_light else {"platform_light_idle": False})}
-    old = project({**before, "platform_derive_settings": None}, services=",".join(STORES))
-    new = project(after, services=",".join(STORES))
+def test_a_project_that_loses_its_written_settings_keeps_its_files(project):
+    old = project(WRITTEN, services=",".join(STORES))
+    new = project(services=",".join(STORES))
     for role in ("edge", *STORES):
         assert release_of(role, new) == release_of(role, old)
     for role, path, tree in [
@@ -80,7 +75,6 @@ def test_a_project_that_loses_its_written_settings_keeps_its_files(project, is_l
         (THREE, {}, [LOCAL_VIP, ["node3", "node1", "node2"], True]),
         (f"{THREE},192.0.2.4", {}, [LOCAL_VIP, ["node4", "node1", "node2"], False]),
         (THREE, {"platform_vip": VIP, "platform_state_hosts": [], "platform_light_idle": False}, [VIP, [], False]),
-        (THREE, {"platform_derive_settings": None}, ["", [], False]),
     ],
 )
 def test_roles_plays_and_plugins_get_the_same(project, hosts, settings, expected):
@@ -108,7 +102,7 @@ def test_a_tier_with_several_members_has_no_accepted_outage(project):
     [
         ({}, ["80, 443"]),
         ({"host_firewall_extra_rules": [OPEN]}, ["80, 443"]),
-        ({**BEFORE_DERIVING, "host_firewall_extra_rules": None}, ["80, 443"]),
+        ({**WRITTEN, "host_firewall_extra_rules": None}, ["80, 443"]),
         ({"host_firewall_extra_rules": [{"tier": "all", "ports": [443], "networks": ["203.0.113.0/24"]}]}, ["80"]),
         ({"platform_vip": VIP}, []),
     ],

@@ -67,7 +67,7 @@ def context_of(tier, **changes):
     groups, hostvars = inventory()
     groups = {**groups, "postgresql": groups["mongodb"]}
     shared = {**SECRETS, **dict.fromkeys(PASSWORDS, "a-long-password"), "groups": groups, **changes}
-    shared.update(platform_postgresql=True, platform_ca_certificate="certificate")
+    shared.update(platform_ca_certificate="certificate")
     hostvars = {host: {**own, **shared} for host, own in hostvars.items()}
     variables = {}
     for role in ("platform", "rollout"):

@@ -16,6 +16,8 @@ platform_canary_seconds: 20
 # A member proves itself for a moment only: what is seen here is whether all works, not for how long.
 rollout_gate_healthy_time: 3
 rollout_gate_interval: 0.5
+# Gates and canaries take exactly these times.
+platform_canary_requests: 0
 # There is little data to recover.
 rollout_start_deadline: 180
 

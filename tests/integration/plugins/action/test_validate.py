@@ -33,16 +33,6 @@ def test_the_production_example_has_only_the_risk_that_it_accepts(complete: Inve
     assert "Validation: 0 errors and 1 warning.\nAccepted risks: MINIO_TOO_FEW_NODES\n" in output
 
 
-def test_a_group_postgresql_of_the_users_own_is_left_alone_once_that_is_said(complete: Inventory, tmp_path: pathlib.Path) -> None:
-    inventory = complete.copy(tmp_path, "staging")
-    (inventory.path / "own.yml").write_text("postgresql:\n  hosts:\n    db1: {ansible_host: 192.0.2.200}\n")
-    (inventory.path / "group_vars/all/own.yml").write_text("postgresql_version: 15\n")
-    code, output = inventory.validate()
-    assert code != 0 and found(output) & {"GROUP_UNUSED", "VARIABLE_UNKNOWN"} == {"GROUP_UNUSED"}, output
-    code, output = inventory.validate(platform_postgresql=False)
-    assert code == 0, output
-
-
 def test_an_existing_vault_is_never_overwritten(complete: Inventory) -> None:
     vault = complete.path / "group_vars/all/vault.yml"
     before = vault.read_bytes()
@@ -184,7 +174,6 @@ def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path:
         "platform_extra_tiers": {"cache": outside_role(tmp_path / "cache", {"group": "caches"})},
         "platform_apps": {"web-shop": {"image": "images.example.org/shop:1", "hosts": "app", "port": 8000, "routes": ["/"], "uses": {"redis": {}}}},
         "app_of_my_own": 1,
-        "platform_observability": False,
     }
     children = {name: {"hosts": dict.fromkeys(members)} for name, members in groups.items()}
     write_files(inventory.path, {"hosts.yml": {"all": {"hosts": hosts, "children": children}}, "group_vars/all/main.yml": variables})
@@ -196,7 +185,7 @@ def test_a_platform_without_the_example_needs_only_what_its_tiers_need(tmp_path:
     assert set(made) == {"cache_password", "edge_vrrp_password", "platform_ca_passphrase", *redis}
     code, output = inventory.validate()
     assert code == 0 and found(output) == {"PROTECTION_OFF"}, output
-    assert [path.name for path in (inventory.path / ".platform/notices").iterdir()] == ["platform_security_profile"]
+    assert [path.name for path in (inventory.path / ".platform/notices").iterdir()] == ["platform_observability"]
 
     broken = {"gone": "no_such_role", "typo": outside_role(tmp_path / "typo", {"prots": []})}
     broken["rule"] = outside_role(tmp_path / "rule", {"validation": {"rule": "nothing"}})

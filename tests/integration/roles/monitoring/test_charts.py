@@ -64,7 +64,7 @@ def browser():
 @contextlib.contextmanager
 def opened(browser, home, changes, history=2 * DAY, apps=APPS):
     groups = dict.fromkeys(["prometheus", "edge", "backup", "redis", "postgresql"], ["node1"])
-    with Site(home, groups, platform_small_monitoring=True, platform_postgresql=True, platform_apps=apps) as site:
+    with Site(home, groups, platform_small_monitoring=True, platform_apps=apps) as site:
         site.install("node1", "prometheus", "private", "files", "dashboards", replace={"(?s)rule_files.*": ""})
         now, lines = int(time.time()), []
         series = {**HEALTHY, **reported(site.path("node1", "var/lib/platform-reports"), now), **changes}

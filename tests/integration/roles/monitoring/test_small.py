@@ -16,7 +16,7 @@ SERVERS = ("prometheus-alertmanager", "prometheus-blackbox-exporter", "prometheu
 
 def test_it_heals_and_changes_no_limit_on_two_gib(tmp_path):
     groups = dict.fromkeys(["prometheus", "edge", "registry", "backup", "postgresql", "redis"], ["node1"])
-    site = Site(tmp_path, groups, **SMALL, platform_postgresql=True, platform_host_memory_mib=1945)
+    site = Site(tmp_path, groups, **SMALL, platform_host_memory_mib=1945)
     asked = "{{ [__prometheus_on, __platform_catalog.shop.size] }}"
     parts, size = site.value("prometheus", asked, "node1")
     assert ([name for name, on in parts.items() if on], size) == (["page", "self_healing"], "small")

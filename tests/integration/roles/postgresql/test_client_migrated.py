@@ -28,7 +28,6 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
         **HERE,
         "ansible_host": "127.0.0.1",
         "platform_root": str(tmp_path),
-        "platform_postgresql": True,
         "platform_apps": apps,
         "platform_images": {"postgresql": IMAGE, "haproxy": IMAGE},
         "platform_ca_passphrase": "the passphrase of the CA",

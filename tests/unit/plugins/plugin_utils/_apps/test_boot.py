@@ -17,7 +17,7 @@ READY = "http /.platform/ready"
 def members(apps):
     entries = {name: BASE | keys for name, keys in apps.items()}
     groups = {**GROUPS, "api": [], "postgresql": ["d1"]}
-    catalog, problems = surveyed(groups, platform_apps=entries, platform_postgresql=True)
+    catalog, problems = surveyed(groups, platform_apps=entries)
     assert problems == []
     providers, found = services.providers_of(catalog), {}
     for name, entry in entries.items():

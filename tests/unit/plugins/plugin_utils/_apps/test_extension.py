@@ -30,7 +30,7 @@ CLUSTER = {"platform_kubernetes": {"prod": {"addresses": ["192.0.2.50"]}}}
 
 @pytest.fixture
 def project(tmp_path):
-    path = new_project(tmp_path, {"platform_postgresql": True}, services="postgresql,mongodb,redis,s3")
+    path = new_project(tmp_path, services="postgresql,mongodb,redis,s3")
 
     def with_entries(variables=None, **entries):
         given = {"sender": "shop@example.org", "vault_key": "k0", "platform_app_secret": "s" * 32, **(variables or {})}
@@ -48,11 +48,11 @@ def said(system):
     return [(each.code, each.variable) for each in system.findings() if each.code.startswith("APP_")]
 
 
-@pytest.mark.parametrize("separate", [True, False])
+@pytest.mark.parametrize("separate", [True, False, None])
 @pytest.mark.parametrize("more", [{}, {"data_name": "old-name"}, {"uses": {"postgresql": {"database": "books"}}}])
 def test_it_has_the_same_data_with_an_account_of_its_own(project, separate, more):
     shop = {**SHOP, **more, "env": {"POSTGRESQL": ENV["POSTGRESQL"]}}
-    system = project({"redis_separate_databases": separate}, shop=shop, nightly=JOB)
+    system = project({} if separate is None else {"redis_separate_databases": separate}, shop=shop, nightly=JOB)
     theirs, own = system.member("shop").uses, system.member("nightly").uses
     assert own.keys() == theirs.keys() and said(system) == []
     for service, fields in own.items():

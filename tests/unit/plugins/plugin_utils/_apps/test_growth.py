@@ -24,10 +24,7 @@ BORROWER = {"image": "r/shop:1", "hosts": "app", "volumes": {"files": {"path": "
 
 
 def catalog_of(apps, groups):
-    def flags(_host, name):
-        return name == "platform_postgresql" or None
-
-    catalog, problems = with_applications(own_sources(), apps, APP_ROLE, groups, {}, "", flags)
+    catalog, problems = with_applications(own_sources(), apps, APP_ROLE, groups, {}, "")
     assert problems == []
     return catalog
 

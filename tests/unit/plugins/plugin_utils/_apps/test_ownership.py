@@ -26,12 +26,8 @@ WORKER = {"image": "r/shop:1", "hosts": "app", "uses": {"postgresql": {"database
 BLOG = {"image": "r/blog:1", "hosts": "app", "uses": ["postgresql"]}
 
 
-def flags(_host, name):
-    return name == "platform_postgresql" or None
-
-
 def catalog_of(apps):
-    catalog, problems = with_applications(own_sources(), apps, APP_ROLE, GROUPS, {}, "", flags)
+    catalog, problems = with_applications(own_sources(), apps, APP_ROLE, GROUPS, {}, "")
     assert problems == []
     return catalog
 
@@ -143,7 +139,7 @@ def test_two_releases_that_must_not_run_together_are_not_renamed_at_once():
 
 def test_a_data_name_that_another_application_has_is_refused():
     apps = {"web": WEB, "blog": {**BLOG, "data_name": "web"}}
-    (problem,) = with_applications(own_sources(), apps, APP_ROLE, GROUPS, {}, "", flags)[1]
+    (problem,) = with_applications(own_sources(), apps, APP_ROLE, GROUPS, {}, "")[1]
     assert (problem.variable, problem.problem) == ("platform_apps.blog.data_name", "is also that of web")
 
 
@@ -284,7 +280,7 @@ def test_a_move_from_the_edge_to_a_gateway_is_refused_and_its_routes_leave_the_p
     plain = {"image": "r/shop:1", "port": 80, "routes": ["/"]}
     before, entry = wanted({"web": {**plain, "hosts": "app"}}), {**plain, "kubernetes": "far"}
     clusters = {"far": target.cluster_of("far", {"gateway": {"name": "public"}}, "platform")}
-    catalog, _problems = with_applications(own_sources(), {"web": entry}, APP_ROLE, GROUPS, {}, "", flags, clusters)
+    catalog, _problems = with_applications(own_sources(), {"web": entry}, APP_ROLE, GROUPS, {}, "", clusters=clusters)
     after = {"web": records.wanted_of(spec.parse("web", entry)[0], catalog, bool, (), "shop.example")}
     for running, codes in ((before, ["KUBERNETES_LEAVES_EDGE"]), ({}, [])):
         check_data(findings := Findings(), after, {"a": {"applications": {"apps": running}}}, [])

@@ -104,7 +104,7 @@ def test_what_the_inventory_no_longer_has_is_left_over_and_keeps_its_firewall_ru
 
 def test_an_application_is_a_client_of_a_tier_that_a_variable_turns_on():
     apps, groups = {"web": {"image": "example.org/web:1", "hosts": "app", "uses": ["postgresql"]}}, {"app": ["a"], "postgresql": ["b"]}
-    found, problems = tier.with_applications(own_sources(), apps, "", groups, {}, DOMAIN, lambda _host, name: name == "platform_postgresql" or None)
+    found, problems = tier.with_applications(own_sources(), apps, "", groups, {}, DOMAIN)
     assert (problems, found["postgresql"]["clients"]) == ([], ["web"])
 
 

@@ -39,7 +39,6 @@ def with_edit(folder, old, new):
         (DOMAIN, "platform_domain:", "DOMAIN_INVALID", "platform_domain", "Set"),
         ("host: 192.0.2.11", "host: 192.0.2.311", "ADDRESS_INVALID", "ansible_host", "Set ansible_host"),
         ("host: 192.0.2.12", "host: 192.0.2.11", "ADDRESS_DUPLICATE", "ansible_host", "Correct ansible_host"),
-        (f"    {VIP}\n", "", "VARIABLE_MISSING", "platform_vip", WAYS),
         (VIP, "platform_vip:", "VARIABLE_MISSING", "platform_vip", WAYS),
         (VIP, 'platform_vip: ""', "ADDRESS_INVALID", "platform_vip", WAYS),
         (VIP, "platform_vip: 192.0.2.11", "VIP_IS_HOST_ADDRESS", "platform_vip", WAYS),
@@ -60,8 +59,8 @@ def test_one_mistake_is_named_once(tmp_path, old, new, code, variable, fix):
     assert fix in found[0].fix
 
 
-def test_prod_needs_no_address_with_derived_settings(tmp_path):
-    assert with_edit(tmp_path, VIP, "platform_derive_settings: true") == []
+def test_prod_needs_no_address(tmp_path):
+    assert with_edit(tmp_path, VIP, "") == []
 
 
 @pytest.mark.parametrize(("only_checks", "code"), [(True, "FIRST_RUN_PENDING"), (False, "SECRET_MISSING")])

@@ -9,7 +9,7 @@ from ansible import constants
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import notices
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding, Findings
 
-BOTH = ["platform_observability", "platform_security_profile"]
+LACKING = ["platform_observability"]
 
 
 def shown(stated, directory):
@@ -18,20 +18,20 @@ def shown(stated, directory):
     return [finding.variable for finding in findings.sorted()]
 
 
-@pytest.mark.parametrize(("stated", "lacking"), [([], BOTH), (["edge_waf_mode"], BOTH[:1]), (BOTH, [])])
+@pytest.mark.parametrize(("stated", "lacking"), [([], LACKING), (["platform_self_healing"], []), (LACKING, [])])
 def test_what_is_undecided_is_shown_once(tmp_path, stated, lacking):
     assert [shown(stated, tmp_path), shown(stated, tmp_path)] == [lacking, []]
 
 
 def test_an_inventory_that_cannot_be_written_to_is_told_again(tmp_path):
     (tmp_path / ".platform").touch()
-    assert shown([], tmp_path) == shown([], tmp_path) == BOTH
+    assert shown([], tmp_path) == shown([], tmp_path) == LACKING
 
 
 def test_the_empty_marker_of_an_earlier_release_is_read(tmp_path):
     (tmp_path / ".platform/notices").mkdir(parents=True)
-    (tmp_path / ".platform/notices" / BOTH[0]).touch()
-    assert shown([], tmp_path) == BOTH[1:]
+    (tmp_path / ".platform/notices" / LACKING[0]).touch()
+    assert shown([], tmp_path) == []
 
 
 @pytest.mark.parametrize(("short", "heading"), [(True, []), (False, ["Validation: 0 errors and 1 warning."])])
