@@ -27,7 +27,7 @@ fi
 return_socket
 say "Removing generated files. To deploy from this clone afterwards, run tools/install.sh."
 find inventories/lab -type l -delete
-rm -rf .lab .venv .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis tests/output inventories/{bare,demo,e2e-*} inventories/lab/pki examples/pipeline/source/*/node_modules examples/pipeline/source/*/dist \
+rm -rf .lab .venv .cache .pytest_cache .mypy_cache .ruff_cache .hypothesis tests/output inventories/{bare,demo,e2e-*} inventories/lab/{pki,.platform} examples/pipeline/source/*/node_modules examples/pipeline/source/*/dist \
   inventories/lab/generated.yml inventories/lab/group_vars/all/images.yml inventories/lab/group_vars/all/vault.yml novacorrente-platform-*.tar.gz
 find . -path ./.git -prune -o -name __pycache__ -type d -prune -exec rm -rf {} +
 say "Left in place: OS packages that were installed, and Docker's service if it is one of them"

@@ -30,7 +30,7 @@ def run(*words: str) -> str:
 
 
 def push(image: str) -> str:
-    authority = INVENTORY / "pki" / "ca.crt"
+    authority = INVENTORY / ("pki" if (INVENTORY / "pki").exists() else ".platform/pki") / "ca.crt"
     if not authority.exists():
         sys.exit("The lab does not run. Start it with `make demo`.")
     inventory = json.loads(run("ansible-inventory", "--inventory", str(INVENTORY), "--list"))

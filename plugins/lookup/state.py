@@ -13,7 +13,7 @@ author:
   - Nova Corrente platform team (@novacorrente)
 description:
   - The paths are in C(.platform) in the inventory's directory, which Ansible does not parse.
-  - A file or directory of the same name in the inventory's directory itself is used where it exists, or where C(ignore_patterns) hides it.
+  - A file or directory of the same name in the inventory's directory itself is used where it exists.
 options:
   _terms:
     description:
@@ -102,7 +102,7 @@ class LookupModule(LookupBase):
             return [archives(value("platform_pki_dir", "") or self.run(["pki"], variables)[0], source)]
         if not directory:
             raise AnsibleLookupError("The inventory has no directory. Give a file or a directory after -i.")
-        return [places.place(directory, term, vars(constants)["INVENTORY_IGNORE_PATTERNS"])]
+        return [places.place(directory, term)]
 
     def has_work(self, term: str, variables: t.Mapping[str, t.Any]) -> bool:
         """For the plays of internal/make_missing.yml."""

@@ -76,7 +76,7 @@ def idle(_platform: Platform) -> float:
 def release(platform: Platform) -> float:
     """Keeps its report, from which tools/docs_charts.py draws the timeline."""
     seconds = platform.under_load("release", {"api_version": time.strftime("bench-%H%M%S")}, "api")
-    report = max(demo.DEMO.inventory.glob("reports/*/report.html"))
+    report = max(demo.DEMO.inventory.glob("**/reports/*/report.html"))
     shutil.copy(report, support.OUTPUT / f"bench-owner-{platform.name}-release.html")
     return seconds
 

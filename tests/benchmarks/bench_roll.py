@@ -63,7 +63,7 @@ def roll(number: int) -> tuple[bool, dict[str, t.Any]]:
     changed = {"api_version": "bench"} if number % 2 else {}
     PROGRESS.unlink(missing_ok=True)
     good = rollout(tier="api", probe_rates=rates, probe_baseline_seconds=BASELINE, **changed)
-    return good, json.loads(max((INVENTORY / "reports").glob("*/report.json")).read_text())
+    return good, json.loads(max(INVENTORY.glob("**/reports/*/report.json")).read_text())
 
 
 def main() -> None:

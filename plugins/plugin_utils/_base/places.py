@@ -33,13 +33,11 @@ def home_of(inventory: str) -> str:
     return os.path.join(tempfile.gettempdir() if is_read_only_job(inventory) else inventory, HIDDEN)
 
 
-def place(inventory: str, term: str, ignored: t.Iterable[str] = ()) -> str:
-    """What exists keeps its place. A directory that ansible.cfg hides by ``ignored`` (ignore_patterns) is used too."""
+def place(inventory: str, term: str) -> str:
+    """Returns the path for a term of NAMES. What exists only in the inventory's directory itself keeps its place."""
     name = NAMES[term]
     hidden, beside = os.path.join(home_of(inventory), name), os.path.join(inventory, name)
-    if os.path.lexists(hidden) or (is_read_only_job(inventory) and not os.path.lexists(beside)):
-        return hidden
-    return beside if (os.path.lexists(beside) and not has_only_audit(beside)) or any(re.search(pattern, name) for pattern in ignored) else hidden
+    return beside if os.path.lexists(beside) and not (os.path.lexists(hidden) or has_only_audit(beside)) else hidden
 
 
 def parsed_by_mistake(sources: t.Iterable[str], ignored: t.Collection[str]) -> list[str]:

@@ -6,7 +6,9 @@
   ansible.builtin.file:
     path: "{{ item }}"
     state: absent
-  loop: "{{ __lab_identity + [__lab_private ~ '/known_hosts', __lab_private ~ '/secrets', lab_inventory ~ '/pki'] }}"
+  loop: "{{ __lab_identity + [__lab_private ~ '/known_hosts', __lab_private ~ '/secrets'] + __lab_authority }}"
+  vars:
+    __lab_authority: ["{{ lab_inventory }}/.platform/pki", "{{ lab_inventory }}/pki"]
 
 - name: Make the directories
   ansible.builtin.file:

@@ -26,7 +26,7 @@ PLACES = """\
 
   Dashboard   {dashboard:24}  log in as admin, with the secret api_admin_password
   Monitoring  {monitoring:24}  log in as platform, with the secret prometheus_password
-  CA          {inventory}/pki/ca.crt  import it into your browser, or accept the warning
+  CA          {inventory}/.platform/pki/ca.crt  import it into your browser, or accept the warning
 
   Deploy      ansible-playbook site.yml -i {inventory}
   Status      corrente -e {name} status
@@ -74,7 +74,7 @@ def ask_monitoring(command: str) -> None:
 def show() -> None:
     """Says where the platform answers, after logging in at each address in the way that it says."""
     name = support.INVENTORY.name
-    if not ((support.INVENTORY / "pki/ca.crt").exists() and lab_hosts.ids(support.hosts(), every=False)):
+    if not ((support.pki() / "ca.crt").exists() and lab_hosts.ids(support.hosts(), every=False)):
         sys.exit("The lab does not run. Start it with `make demo`.")
     places = {"dashboard": f"https://{support.vip()}/", "monitoring": MONITORING.format(name=name)}
     support.wait_for(f"a page at {places['dashboard']}", lambda: support.fetch("/")[0] == 200, 60)

@@ -77,7 +77,7 @@ def trust_registries() -> None:
     text = text.replace("192.0.2.13:5000", first).replace("192.0.2.11:5000", standby)
     folder = f"/etc/containerd/certs.d/{first}"
     CLUSTER.on(NODE, f"mkdir -p {folder}; cat >{folder}/hosts.toml", text)
-    CLUSTER.on(NODE, f"cat >{folder}/ca.crt", (INVENTORY / "pki/ca.crt").read_text())
+    CLUSTER.on(NODE, f"cat >{folder}/ca.crt", (support.pki() / "ca.crt").read_text())
 
 
 def compile_programs() -> None:

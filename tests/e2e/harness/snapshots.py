@@ -44,7 +44,7 @@ class Snapshot:
 
     files: pathlib.Path
     hosts: t.Collection[str]
-    unsaved: t.Sequence[str] = ("reports", ".platform/images")
+    unsaved: t.Sequence[str] = ("reports", ".platform/reports", ".platform/images")
 
     @property
     def folder(self) -> pathlib.Path:

@@ -252,8 +252,13 @@ def holds_vip(host: str) -> bool:
     return bool(ssh(host, f"ip -oneline address show to {vip()}"))
 
 
+def pki() -> pathlib.Path:
+    """The CA's directory. A platform that the last release has deployed has it beside the hosts."""
+    return INVENTORY / "pki" if (INVENTORY / "pki").exists() else INVENTORY / ".platform/pki"
+
+
 def ca_file() -> str:
-    return str(INVENTORY / "pki" / "ca.crt")
+    return str(pki() / "ca.crt")
 
 
 def fetch(

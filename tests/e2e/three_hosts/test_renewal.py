@@ -23,7 +23,7 @@ def make_due(host):
 
     Returns the new certificate of each tier.
     """
-    pki, now = support.INVENTORY / "pki", time.time()
+    pki, now = support.pki(), time.time()
     ca = x509.load_pem_x509_certificate((pki / "ca.crt").read_bytes())
     key = certificates.load_ca_key((pki / "ca.key").read_bytes(), support.secrets()["platform_ca_passphrase"], ca)
     due = {}

@@ -21,18 +21,17 @@ HOSTS = ("a", "b", "c")
 
 
 @pytest.mark.parametrize(
-    ("there", "ignored", "wanted"),
+    ("there", "wanted"),
     [
-        ([], [], ".platform/pki"),
-        (["pki"], [], "pki"),
-        ([], ["^pki$"], "pki"),
-        ([".platform/pki"], ["^pki$"], ".platform/pki"),
-        ([".platform/pki", "pki"], [], ".platform/pki"),
+        ([], ".platform/pki"),
+        (["pki"], "pki"),
+        ([".platform/pki"], ".platform/pki"),
+        ([".platform/pki", "pki"], ".platform/pki"),
     ],
 )
-def test_an_existing_directory_keeps_its_place(tmp_path: pathlib.Path, there: list[str], ignored: list[str], wanted: str) -> None:
+def test_an_existing_directory_keeps_its_place(tmp_path: pathlib.Path, there: list[str], wanted: str) -> None:
     write_files(tmp_path, {f"{folder}/ca.crt": "" for folder in there})
-    assert places.place(str(tmp_path), "pki", ignored) == str(tmp_path / wanted)
+    assert places.place(str(tmp_path), "pki") == str(tmp_path / wanted)
 
 
 def sealed(generation: int, passphrase: str = PASSPHRASE, platform: str = "shop") -> str:
@@ -81,7 +80,7 @@ class Platform:
         return [path.read_text() for host in HOSTS for path in self.home.glob(f"{host}/.state/copy")]
 
     def leaf(self, job: str) -> str:
-        return (self.home / job / "pki/hosts/b/registry.pem").read_text()
+        return (self.home / job / ".platform/pki/hosts/b/registry.pem").read_text()
 
 
 @pytest.mark.servers
@@ -113,7 +112,7 @@ def test_a_job_needs_no_lasting_directory(tmp_path: pathlib.Path, monkeypatch: p
         ("typo", {"platform_state_hosts": ["d"]}, "Accepted is a list of different hosts"),
     ):
         code, shown = platform.job(name, **options)
-        assert code != 0 and told in shown and not (tmp_path / name / "pki").exists(), shown
+        assert code != 0 and told in shown and not (tmp_path / name / ".platform/pki").exists(), shown
 
 
 @pytest.mark.servers
@@ -121,7 +120,7 @@ def test_a_save_does_not_overwrite_that_of_another_run(tmp_path: pathlib.Path) -
     platform = Platform(tmp_path)
     assert platform.job("first")[0] == 0
     meanwhile = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.raw": "echo other > {{ platform_root }}/.state/copy"}]}
-    write_files(tmp_path, {"first/pki/new": ""})
+    write_files(tmp_path, {"first/.platform/pki/new": ""})
     internal = pathlib.Path(__file__).resolve().parents[3] / "playbooks/internal"
     write_files(tmp_path, {"race.yml": [{"import_playbook": f"{internal}/begin.yml"}, meanwhile, {"import_playbook": f"{internal}/state_save.yml"}]})
     code, shown = run_playbook(tmp_path / "first", tmp_path / "race.yml")

@@ -131,7 +131,7 @@ def test_an_inventory_comes_back_from_escrow(site: Site) -> None:
     (new / "group_vars/all").mkdir(parents=True)
     write_files(new, {"hosts.json": {"all": {"hosts": {"app1": {}}}}})
     site.play("playbooks/secrets.yml", new, secrets_escrow=str(kept), secrets_identity=str(site.identity))
-    assert (new / "pki/ca.crt").read_text() == "the CA"
+    assert (new / ".platform/pki/ca.crt").read_text() == "the CA"
     vault = VaultLib([("platform", VaultSecret((site.home / "password").read_bytes()))])
     shown = vault.decrypt((new / "group_vars/all/vault.yml").read_bytes())
     assert SECRETS.items() <= yaml.safe_load(shown).items()
@@ -168,4 +168,4 @@ def test_an_escrow_that_gnu_tar_packed_still_opens(site, tmp_path):
     new = tmp_path / "new"
     write_files(new, {"hosts.json": {"all": {"hosts": {"app1": {}}}}, "group_vars/all/main.json": {}})
     site.play("playbooks/secrets.yml", new, secrets_escrow=f"{tmp_path}/old.age", secrets_identity=str(site.identity))
-    assert (new / "pki/ca.crt").read_text() == "the CA"
+    assert (new / ".platform/pki/ca.crt").read_text() == "the CA"

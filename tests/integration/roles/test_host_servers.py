@@ -135,7 +135,7 @@ def test_the_integrity_check_lists_a_changed_file_once(host):
 @pytest.mark.rare
 def test_the_audit_writes_a_report_and_fails_on_what_has_no_exception(host):
     code, shown = host.play("audit", host_audit_minimum_index=100, host_audit_exceptions=[{"check": "lynis *-*", "reason": "It is a container."}])
-    report = (host.home / "reports/audit.md").read_text()
+    report = (host.home / ".platform/reports/audit.md").read_text()
     print(report)
     assert code == 2, shown
     failures = report.partition("## Failures")[2].partition("## ")[0]

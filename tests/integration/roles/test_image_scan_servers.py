@@ -116,7 +116,7 @@ def play(home, registry, playbook, images, *words, groups=("registry",), **varia
 
 
 def results(home):
-    found = [json.loads(file.read_text()) for file in (home / "reports/images").glob("*.json") if not file.name.endswith(".cdx.json")]
+    found = [json.loads(file.read_text()) for file in (home / ".platform/reports/images").glob("*.json") if not file.name.endswith(".cdx.json")]
     return {each["image"].partition("@")[0].rpartition("/")[2]: each for each in found}
 
 

@@ -154,7 +154,7 @@ while [ "${{1#--}}" != "$1" ]; do echo "$1" >> {tmp_path}/options; shift; done
 exec "$@"
 """
     inventory = {"all": {"vars": {**HERE, "platform_root": str(tmp_path)}, "children": {"backup": {"hosts": {"ops1": {}}}}}}
-    reports = {f"{home}/{name}": "All is well." for home in ("backup/reports", "reports/restore-drill") for name in ("latest.md", "index.html")}
+    reports = {f"{home}/{name}": "All is well." for home in ("backup/reports", ".platform/reports/restore-drill") for name in ("latest.md", "index.html")}
     programs = {"bin/systemd-run": run, "bin/platform-backup": "#!/bin/sh\necho\n"}
     write_files(tmp_path, {"hosts.json": inventory, **programs, **({} if is_first else reports)})
     code, shown = run_playbook(tmp_path, "playbooks/restore_drill.yml")

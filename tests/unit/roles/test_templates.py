@@ -27,7 +27,7 @@ def host_task(name):
 def test_what_tells_why_a_member_failed_lies_with_the_reports_of_the_probe() -> None:
     """In AWX only a path that the inventory names outlives the job."""
     told = [evaluate("rollout", "{{ rollout_reports }}", rollout={"run": "7"}, inventory_dir="/i", **given) for given in ({}, {"probe_reports": "/srv/7"})]
-    assert told == ["/i/reports/7", "/srv/7"]
+    assert told == ["/i/.platform/reports/7", "/srv/7"]
 
 
 @pytest.mark.parametrize(("role", "path"), [("app", "config/ca.crt"), ("minio", "compose.yml")])
