@@ -14,7 +14,7 @@ import subprocess
 import typing as t
 
 from packing import pack, recovery_key
-from plays import HERE, PASSWORD, write_files
+from plays import LOCAL, PASSWORD, write_files
 
 SETS = {"20261217T060000-a1b2": 900, "20261218T060000-c3d4": 1800}
 
@@ -49,7 +49,7 @@ def freeze(number: int, checkout: pathlib.Path) -> None:
     write_files(checkout, {"vault-password": PASSWORD, "bin/docker": "#!/bin/sh\n", "play.json": plays})
     (checkout / "vault-password").chmod(0o600)
 
-    here = {**HERE, "platform_root": f"{hosts}/{{{{ inventory_hostname }}}}/srv/platform"}
+    here = {**LOCAL, "platform_root": f"{hosts}/{{{{ inventory_hostname }}}}/srv/platform"}
     here["backup_directory"] = str(checkout / "backup")
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"}
     environment["PATH"] = f"{checkout}/bin:{os.environ['PATH']}"

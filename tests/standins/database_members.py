@@ -16,7 +16,7 @@ import time
 import pytest
 import yaml
 from authority import Authority
-from plays import REPOSITORY, write_files
+from plays import HERE, REPOSITORY, write_files
 from ports import WORKER
 from program_names import COLLECTIONS, PACKAGE
 from projects import Machine
@@ -103,9 +103,7 @@ class Site:
             "hosted": {**app, "uses": {"postgresql": {"url": "postgresql://me:Zq7@db.example.org/hosted"}}},
         }
         variables = {
-            "ansible_connection": "local",
-            "ansible_become": False,
-            "ansible_python_interpreter": sys.executable,
+            **HERE,
             "ansible_host": ADDRESS,
             "platform_address": ADDRESS,
             "platform_name": "trial",
@@ -113,7 +111,6 @@ class Site:
             "platform_app_secret": SEED,
             "platform_apps": apps,
             "mongodb_set_name": "set",
-            "redis_separate_databases": True,
             "__platform_run": str(home / "bin/platform-run"),
         }
         files = {

@@ -13,7 +13,7 @@ import typing as t
 
 import yaml
 from frozen_formats import unpacked
-from plays import HERE, REPOSITORY, write_files
+from plays import LOCAL, REPOSITORY, write_files
 from projects import Machine
 
 ENTER = """#!/bin/sh -e
@@ -35,7 +35,7 @@ class Site:
         self.inventory = self.machine.project / "inventories/prod"
         # The directory /srv/platform of the first host.
         self.root = home / "host/srv/platform"
-        self.variables = dict(HERE)
+        self.variables = dict(LOCAL)
         write_files(home, {"bin/enter": ENTER, "bin/docker": "#!/bin/sh\n"})
         if part == "clone":
             self.keys = unpacked(number, part, self.machine.project)

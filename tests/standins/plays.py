@@ -17,9 +17,12 @@ import sys
 import typing as t
 
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
-# Variables of a host that is this machine, and of one where nothing answers.
-HERE: dict[str, t.Any] = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
-NOWHERE: dict[str, t.Any] = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+# The connection of a host that is this machine, and of one where nothing answers.
+LOCAL: dict[str, t.Any] = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
+CLOSED: dict[str, t.Any] = {"ansible_connection": "ssh", "ansible_host": "127.0.0.1", "ansible_port": 1}
+# For an inventory of a few lines, which has no CA to keep on its hosts, and no SSH server for a tunnel.
+BARE: dict[str, t.Any] = {"platform_state_hosts": [], "platform_ssh_tunnel": False}
+HERE, NOWHERE = {**LOCAL, **BARE}, {**CLOSED, **BARE}
 PASSWORD = "a password of thirty characters"
 
 # Ansible's main process imports each callback beside a playbook, and its workers inherit what that has changed.

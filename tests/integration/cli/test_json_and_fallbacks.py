@@ -7,7 +7,7 @@ import subprocess
 import sys
 
 import pytest
-from plays import REPOSITORY, write_files
+from plays import BARE, REPOSITORY, write_files
 from projects import Machine
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processes import COMMAND
@@ -42,7 +42,7 @@ def machine(tmp_path):
         address, port = closed.getsockname()
         hosts = {"all": {"children": {"app": {"hosts": {"node1": {"ansible_host": address, "ansible_port": port}}}}}}
         apps = {name: {"image": f"{address}:{port}/{name}:1", "hosts": "app"} for name in ("shop", "blog")}
-        files = {"inventories/prod/hosts.yml": hosts, "inventories/prod/group_vars/all/a.yml": {"platform_apps": apps}}
+        files = {"inventories/prod/hosts.yml": hosts, "inventories/prod/group_vars/all/a.yml": {"platform_apps": apps, **BARE}}
         write_files(made.project, {**files, "ansible.cfg": "[defaults]\nstdout_callback=novacorrente.platform.summary"})
         yield made
 

@@ -8,7 +8,7 @@ import secrets
 import shutil
 
 import pytest
-from plays import REPOSITORY, start_playbook, write_files
+from plays import BARE, REPOSITORY, start_playbook, write_files
 
 # Any image with a shell would do.
 BASE = os.environ.get("POSTGRESQL_TEST_IMAGE", "")
@@ -31,7 +31,7 @@ def build(home, token, command, status=0):
     """Returns the output, and all that the project and Docker's command lines have afterwards."""
     entry = {"build": {"context": str(home / "code"), "secrets": {"npm.token": "{{ lookup('env', 'TOKEN') }}"}}}
     host = {"hosts": {"node1": {"ansible_host": "127.0.0.1", "ansible_connection": "local"}}}
-    variables = {"platform_apps": {"shop": {**entry, "hosts": "app"}}}
+    variables = {"platform_apps": {"shop": {**entry, "hosts": "app"}}, **BARE}
     files = {
         "hosts.json": {"all": {"vars": variables, "children": {"app": host, "registry": host}}},
         "code/Dockerfile": DOCKERFILE.format(base=BASE, command=command, place=home),

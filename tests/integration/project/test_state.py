@@ -9,7 +9,7 @@ import shutil
 import typing as t
 
 import pytest
-from plays import HERE, NOWHERE, run_playbook, write_files
+from plays import CLOSED, HERE, LOCAL, NOWHERE, run_playbook, write_files
 from projects import Machine
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import places
@@ -70,7 +70,7 @@ class Platform:
         self.home = home
 
     def job(self, name: str, *words: str, down: t.Container[str] = (), **variables: t.Any) -> tuple[int, str]:
-        hosts = {host: {**(NOWHERE if host in down else HERE), "platform_root": f"{self.home}/{host}", "platform_address": "127.0.0.1"} for host in HOSTS}
+        hosts = {host: {**(CLOSED if host in down else LOCAL), "platform_root": f"{self.home}/{host}", "platform_address": "127.0.0.1"} for host in HOSTS}
         shared = {"platform_state_hosts": list(HOSTS), "platform_ca_passphrase": PASSPHRASE, **variables}
         inventory = {"all": {"hosts": hosts, "vars": shared, "children": {"registry": {"hosts": {"b": {}}}}}}
         write_files(self.home / name, {"hosts.json": inventory, "bin/docker": "#!/bin/sh\n"})

@@ -13,7 +13,7 @@ import uuid
 import edge_servers
 import pytest
 from edge_servers import docker, wait_for
-from plays import start_playbook, write_files
+from plays import BARE, start_playbook, write_files
 
 IMAGE = os.environ.get("HOST_IMAGE", "")
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(not IMAGE, reason="needs Docker, and an image in HOST_IMAGE")]
@@ -59,7 +59,7 @@ class Host:
 
     def play(self, playbook, **variables):
         reached = {"ansible_connection": "community.docker.docker", "ansible_docker_host": self.container, "ansible_user": "operator"}
-        given = {**reached, "platform_address": "127.0.0.1", "platform_security_profile": "strict", "host_apt_cache_hours": 100000, **variables}
+        given = {**reached, **BARE, "platform_address": "127.0.0.1", "platform_security_profile": "strict", "host_apt_cache_hours": 100000, **variables}
         given["host_ssh_only_users"] = ["operator"]
         rule = {"tier": "platform", "ports": [8000], "from": ["any"]}
         write_files(self.home, {"hosts.json": {"platform": {"hosts": {"one": {"host_firewall_extra_rules": [rule], **given}}}}})
