@@ -26,8 +26,7 @@ def read(folder: str) -> int | None:
 
 def write(folder: str) -> None:
     """Marks a folder with today's format. Raises OSError."""
-    with files.replaced(pathlib.Path(folder, NAME), mode=0o644, tag=str(os.getpid())) as stream:
-        stream.write(b'{"format": %d}\n' % FORMAT)
+    files.write_json(pathlib.Path(folder, NAME), {"format": FORMAT})
 
 
 def folder_of(root: str) -> str:

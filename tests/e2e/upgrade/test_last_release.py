@@ -42,6 +42,7 @@ def test_its_containers_timers_backups_and_recovery_points_are_kept(monkeypatch)
         containers = notes.containers()
         assert "is 'none'" in notes.refused("rollback", "web", "--to", "none")
         assert len(json.loads(notes.site.on_host(RECORD))["apps"]["web"]["sets"]) == 2
+        assert json.loads(notes.site.on_host("cat /srv/platform/journal/format.json")) == {"format": 7}
         notes.state_channels()
         assert notes.containers() == containers
 
