@@ -23,7 +23,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.proble
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies import beside, drills, previews, visits
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.inventory import Original
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._copies.recipe import as_version_3
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._kubernetes.releases import Member, api_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import release_tests
@@ -31,8 +30,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
 
 IMAGE = v.matching(r"(\w\S*)?", "an image, such as registry.example.org/team/shop:1.4.2")
-# The released programs have no code for it.
-OTHER_VERSION = "The backup host has another version."
 
 
 class ActionModule(RolloutAction):
@@ -82,10 +79,6 @@ class ActionModule(RolloutAction):
         pages = visits.to_ask(original.read(), self.inputs.catalog, self.variables["platform_domain"], seen)
         request = {**due, "limits": limits, "dry": dry, "pages": pages}
         answer = self.ask("test", **recipes, **request)
-        # In an upgrade, the backup host gets its new program after the rollout.
-        if OTHER_VERSION in answer.get("msg", ""):
-            older = {name: each and as_version_3(each) for name, each in recipes.items()}
-            answer = self.ask("test", **older, **request)
         if "report" in answer and not dry:
             self._display.display(answer["report"])
         return answer
@@ -203,7 +196,7 @@ class ActionModule(RolloutAction):
         except AnsibleError as error:
             return str(error)
         if "restored" not in answer:
-            return str(answer.get("msg") or f"{OTHER_VERSION} Run playbooks/backup_host.yml.")
+            return str(answer.get("msg") or "The backup host has another version. Run playbooks/backup_host.yml.")
         return ""
 
     def do_beside(self, restored: Result, services: list[str], asked: list[str]) -> Result:

@@ -168,7 +168,7 @@ class World:
                 own.marks.pop(action.name, None)
                 own.pages.pop(action.name, None)
             elif action.kind == reconcile.CLOSE:
-                promise(self.is_checked or self.trouble == "old", "something was stopped before the check had passed")
+                promise(self.is_checked, "something was stopped before the check had passed")
                 own.marks[action.name] = self.has_stopped = True
                 own.pages.update({action.name: True} if own.has_edge else {})
         return {"observed": self.observed(host), "histories": {}}

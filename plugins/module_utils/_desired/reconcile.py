@@ -105,9 +105,7 @@ def of_members(name: str, app: App, hosts: t.Mapping[str, Host]) -> list[Action]
         elif host in app.hosts and not member.is_up:
             found.append(Action(START, name, host, "is not healthy" if member.running else "does not run"))
     common = common_set(app, serving)
-    # A set does not know the releases that a run of an earlier version has started.
-    is_known = all(common_set(app, {host: [release]}) for host in serving for release in serving[host])
-    if is_known and any(serving.values()) and (not common or any(serving.get(host) for host in common.pending)):
+    if any(serving.values()) and (not common or any(serving.get(host) for host in common.pending)):
         found.append(Action(UNIFY, name, "", "has two releases", command))
     return found
 

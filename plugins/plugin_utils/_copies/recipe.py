@@ -109,11 +109,6 @@ def with_own_secrets(member: compose.Member) -> compose.Member:
     return dataclasses.replace(member, app={**app, "copies": {**app["copies"], "keep": keep, "secrets": {}}})
 
 
-def as_version_3(recipe: t.Mapping[str, t.Any]) -> dict[str, t.Any]:
-    """For a backup host that still has the program of release 0.3."""
-    return {key: value for key, value in recipe.items() if key not in ("names", "companions", "start_seconds")}
-
-
 def kind_of(app: App) -> str:
     return "job" if app["once"] else "worker" if app["protocol"] != "http" else str(app["kind"])
 

@@ -4,7 +4,6 @@
 import json
 import time
 
-import pytest
 from plays import HERE, NOWHERE, REPOSITORY, run_playbook, write_files
 
 POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"mongodb": ["job"]}}
@@ -39,14 +38,9 @@ def play(home, playbook, options):
     return code, shown, list(dict.fromkeys([*(home / "done").read_text().split(), *marked]))
 
 
-@pytest.mark.parametrize(
-    ("refusal", "option"),
-    [("invalid choice: check", ""), ("FULL: No", "restore_check=false")],
-    ids=["the program of an earlier version", "without the check"],
-)
-def test_a_restore_that_is_not_checked_goes_on_after_the_hold(tmp_path, refusal, option):
-    platform(tmp_path, refusal)
-    code, shown, done = play(tmp_path, "restore", f"restore_tier=redis restore_to=newest {option}")
+def test_a_restore_that_is_not_checked_goes_on_after_the_hold(tmp_path):
+    platform(tmp_path, "invalid choice: check")
+    code, shown, done = play(tmp_path, "restore", "restore_tier=redis restore_to=newest restore_check=false")
     assert (code, done) == (0, ["hold", "stop", "restore"]), shown
     assert not (tmp_path / "journal/lock.json").exists()
 

@@ -168,10 +168,5 @@ class ProgramAnswer(Answer):
 
     @property
     def lacks_program(self) -> bool:
-        """Tells whether the shell does not find the program, or the program does not know the command."""
-        return (self.output.strip() or self.message.strip()).endswith("not found") or self.lacks_command
-
-    @property
-    def lacks_command(self) -> bool:
-        """Tells whether the program is of an earlier version. Its parser says so only in these words."""
-        return "invalid choice" in self.message + self.output
+        """Tells whether the shell does not find the program."""
+        return (self.output.strip() or self.message.strip()).endswith("not found")

@@ -8,7 +8,6 @@ what nobody runs. operations.py has the changes by a restore.
 from __future__ import annotations
 
 import copy
-import dataclasses
 import typing as t
 
 from ....module_utils._desired import reconcile
@@ -38,26 +37,15 @@ def next_generation(desired: Desired, now: float) -> float:
 # What the hosts know
 
 
-def has_foreign_release(app: App, host: str, member: Member) -> bool:
-    """Tells whether a run that does not write the record, as of an earlier version, has started the member."""
-    is_newer = member.current in member.running and member.started.get(member.current, 0) >= app.changed
-    return is_newer and not any(reconcile.has(each, host, member.current) for each in app.allowed)
-
-
 def learn(desired: Desired, name: str, hosts: t.Mapping[str, Host], histories: t.Mapping[str, Staged]) -> None:
     """Adds what the members of an application keep and the record lacks. ``histories`` has those members by host."""
-    seen = {host: hosts[host].members[name] for host in histories}
     app = desired.apps.get(name)
-    if app is None or any(has_foreign_release(app, host, member) for host, member in seen.items()):
+    if app is None:
         told: dict[str, Staged] = {}
-        for host, member in seen.items():
-            told[host] = {**histories[host], "current": member.current, "running": member.running}
+        for host, history in histories.items():
+            member = hosts[host].members[name]
+            told[host] = {**history, "current": member.current, "running": member.running}
         found = adoption.adopted(told, is_app=True)
-        if app:
-            hosts_before = [host for host in app.hosts if host not in found.hosts]
-            left = [host for host in app.left if host not in found.hosts]
-            found = dataclasses.replace(found, hosts=found.hosts + hosts_before, left=left, epoch=app.epoch)
-            found.singleton, found.active = app.singleton, app.active
         if found.sets or found.coming:
             desired.apps[name] = found
         return

@@ -182,7 +182,7 @@ def without_hosts(reported: Reported, off: t.Container[str]) -> Reported:
 
 
 def changes_of(told: Values) -> tuple[Change, ...]:
-    """Decodes a member's reasons. One without an entry in `changes`, as from an earlier version, has one wording."""
+    """Decodes a member's reasons. One without an entry in `changes`, such as a maintenance, has one wording."""
     known = {each["full"]: Change(each["full"], each["short"], each["kind"]) for each in told.get("changes") or ()}
     return tuple(known.get(reason) or Change.of(str(reason)) for reason in told.get("reasons") or ())
 

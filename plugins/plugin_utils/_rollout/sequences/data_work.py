@@ -159,7 +159,7 @@ class DataWork:
         answer = yield from ask(kinds.BackupCommand(command, host=self.backup_host))
         if answer.document:
             yield kinds.Say(lines=answer.document["lines"], plain=True)
-        elif answer.failed and not answer.lacks_command:
+        elif answer.failed:
             advice = f"Run `{self.reconciler.command(['backups', '--now'])}`."
             self.engine.warnings.append(f"The restored data have no backup yet: {answer.cause} {advice}")
 

@@ -175,7 +175,7 @@ class Recovery(DataWork):
             yield self.end_drills()
             check = shlex.join(["platform-backup", "check", *tiers["serving"], *options.arguments, "--recovery"])
             answer = yield from ask(kinds.BackupCommand(f"{check} 2>&1", host=host))
-            if answer.failed and answer.values.get("rc") != NOT_FOUND and not answer.lacks_command:
+            if answer.failed and answer.values.get("rc") != NOT_FOUND:
                 raise Refusal(
                     f"{answer.output.strip() or answer.cause} If the backup host's settings are out of date, run "
                     "backup_host.yml. -e restore_check=false skips this check."

@@ -156,7 +156,9 @@ class Restore(DataWork):
         answer, problem = yield from self.prepare(command, options.tiers)
         if answer.lost:
             return self.not_begun()
-        return f"Nothing was stopped or restored. {problem}" if problem and not answer.lacks_command else ""
+        if answer.failed:
+            problem += "\nIf the backup host is out of date, run backup_host.yml. -e restore_check=false skips this."
+        return f"Nothing was stopped or restored. {problem}" if problem else ""
 
     def put_into_place(self, attempt: str) -> Calls[None]:
         """Exchanges the data. All runs of one ``attempt`` restore the same backup, and have the undo of the first."""

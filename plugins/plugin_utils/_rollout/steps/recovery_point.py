@@ -33,7 +33,7 @@ def make(app: str, context: Context) -> Asks[Result]:
     made = yield from wait_for(app, BackupCommand(command, host=hosts[0]), calls.lock(run, "renewed"))
     if not isinstance(made, ProgramAnswer):
         return made
-    # The run that upgrades the platform installs the program after the members.
+    # A new backup host gets its program after the members.
     if is_required and points.has_failed(made) and (has_new_code or not made.lacks_program):
         return {"failed": True, "lacks_point": True, "msg": refusal(made, settings)}
     return {"notes": [points.note(app, made)], "has_point": not points.fault_of(made)}

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The first record of a platform, from files of format version 5, and what a later run of that version has started."""
+"""The first record of a platform, from files of format version 5."""
 
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired import reconcile
 from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import Desired, Host, Member
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired import intent
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.desired.adoption import adopted
 
 
@@ -56,18 +55,3 @@ def test_the_entry_that_is_made_from_the_members(first, second, sets, current, a
     assert (app.set, fenced) == (current, [host for host, one in told.items() if not one["running"]])
     actions = reconcile.reconcile(Desired(apps={"web": app}), observed(told))
     assert ", ".join(map(" ".join, reconcile.advice(actions))) == advice
-
-
-@pytest.mark.parametrize(
-    ("release", "runs", "started", "is_foreign"),
-    [("z", True, 200, True), ("z", True, 50, False), ("z", False, 200, False), ("y", True, 200, False)],
-    ids=["another version has started it", "it is behind", "it is stopped", "it should run"],
-)
-def test_a_release_that_the_record_does_not_know_is_adopted_if_it_is_newer(release, runs, started, is_foreign):
-    app = adopted({"a": BOTH, "b": BOTH}, is_app=True)
-    app.changed, app.epoch, desired = 100, 10, Desired(apps={"web": app})
-    seen = Member(release, [release] * runs, runs, started={release: started})
-    assert intent.has_foreign_release(app, "a", seen) == is_foreign
-    intent.learn(desired, "web", {"a": Host({"web": seen})}, {"a": member("3:z 2:y 1:x")})
-    found = desired.apps["web"]
-    assert (found.set, found.hosts, found.epoch) == ("3" if is_foreign else "2", ["a", "b"], 10)

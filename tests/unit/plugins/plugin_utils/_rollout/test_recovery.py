@@ -72,7 +72,6 @@ ACCEPTED = {
     "another tier serves": ({"answers": SERVES, "tier": "redis"}, "backup check"),
     "the data are back": ({"answers": {**SERVES, "recovery.json": {"stdout": '{"mongodb": 1}'}}}, "backup check"),
     "no backup program": ({"answers": {**SERVES, "backup check": {**FAILED, "rc": 127}}}, "backup reach"),
-    "an old program": ({"answers": {**SERVES, "backup check": {**FAILED, "msg": "invalid choice"}}}, "backup reach"),
 }
 
 

@@ -118,9 +118,10 @@ def test_a_host_that_was_off_when_the_record_was_made_is_fenced(run):
     assert Attempt(world, *RUNS[run]).run.succeeded() and world.is_fenced("web", "b")
 
 
-def test_an_earlier_backup_program_restores_without_the_check():
+def test_an_earlier_backup_program_stops_nothing_and_the_way_on_is_printed():
     world = World("old")
-    assert Attempt(world, "restore", ONE_STORE).run.succeeded() and world.serves()
+    (problem,) = Attempt(world, "restore", ONE_STORE).run.problems()
+    assert "backup_host.yml" in problem and "restore_check=false" in problem and world.serves()
 
 
 @pytest.mark.parametrize(("option", "last_word"), [("online", "--into-place"), ("recovers", "--recovery")])

@@ -96,7 +96,7 @@ def test_who_shares_data():
         (None, "no group backup"),
         ({"lost": True}, "cannot be reached"),
         ({"stdout": "", "msg": "sh: 1: platform-backup: not found\n"}, "site.yml"),
-        ({"stdout": "usage:\r\nerror: argument command: invalid choice: 'point'\r\n"}, "site.yml"),
+        ({"stdout": "usage:\r\nerror: argument command: invalid choice: 'point'\r\n"}, "invalid choice"),
         ({"stdout": '{"problems": ["volumes: FULL"]}'}, "volumes: FULL"),
     ],
 )
