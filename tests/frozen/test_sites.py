@@ -126,6 +126,18 @@ def test_the_escrow_has_the_secrets_and_the_ca(site):
 
 
 @pytest.mark.parametrize("name", DEPLOYED)
+def test_a_run_stops_until_the_printed_lines_keep_the_earlier_defaults(site):
+    """The projects of `init` set their own waits. tls.yml takes no lock, and is refused too."""
+    before = stored_files(site)
+    code, shown = site.play("tls")
+    assert code != 0 and "add these lines" in shown and stored_files(site) == before, shown
+    lines = dict(re.findall(r"((?:platform|redis|rollout)_\w+): (basic|false|0|\[\])", shown))
+    assert ("redis_separate_databases" in lines) == (site.number <= 2), shown
+    assert site.number < 5 or lines == {"platform_canary_requests": "0"}
+    write_files(site.inventory, {"group_vars/all/kept.yml": "".join(f"{key}: {lines[key]}\n" for key in lines)})
+
+
+@pytest.mark.parametrize("name", DEPLOYED)
 def test_the_ca_issues_a_certificate(site):
     """A new clone of a project gets the CA from the host. A copy of prod has it beside its hosts."""
     shutil.rmtree(site.inventory / (".platform" if site.number > 1 else "pki/hosts"))
