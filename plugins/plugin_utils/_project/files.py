@@ -27,7 +27,6 @@ PROJECT = {
     "inventories/.gitignore": "gitignore",
 }
 INVENTORY = {"hosts.yml": "hosts.j2", "group_vars/all/main.yml": "main.j2", "group_vars/all/apps.yml": "apps.j2"}
-MINIMAL_INVENTORY = {**INVENTORY, "group_vars/all/main.yml": "main-minimal.j2"}
 
 
 def builds_of(answers: Answers) -> dict[str, Build]:
@@ -49,11 +48,6 @@ def layout_of(answers: Answers) -> layout.Layout:
     if not answers.with_monitoring:
         del found.groups["prometheus"]
     return found
-
-
-def switches_of(answers: Answers) -> list[str]:
-    """The variables that turn on those of the services that are off by default."""
-    return [source.descriptor["enabled"]["variable"] for source in own_sources() if source.name in answers.services and "enabled" in source.descriptor]
 
 
 def optional_images(answers: Answers) -> list[str]:
@@ -81,11 +75,10 @@ def files_of(answers: Answers, packages: t.Sequence[str], entries: t.Sequence[t.
         "uses": dict(layout.SERVICES[name] for name in answers.services),
         "sources": sources_of(answers),
         "build": builds_of(answers).get(image_name(answers.app)),
-        "switches": switches_of(answers),
         "packages": packages,
     }
     named = dict(PROJECT)
-    for path, name in (MINIMAL_INVENTORY if answers.minimal else INVENTORY).items():
+    for path, name in INVENTORY.items():
         named[f"inventories/{answers.environment}/{path}"] = name
     site = TreeFile("site.yml", templates.wrapper("site.yml"), "0644")
     return [*templates.rendered(named, values), site, *extras.files_of(answers.extras, values)]

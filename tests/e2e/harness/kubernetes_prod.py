@@ -24,6 +24,7 @@ CLUSTER = Cluster(support.LAB, {NODE: NODE_ADDRESS}, NODE_FOLDER / "admin.conf",
 SETTINGS = {
     "edge_unlimited_networks": [f"{lab_hosts.CONTROLLER}/32"],
     "platform_canary_seconds": 10,
+    "platform_canary_requests": 0,
     "rollout_gate_healthy_time": 3,
     "rollout_gate_interval": 0.5,
     # Answers are slow while pods start, and the direct clients give up after a second. No visitor's request may fail.
@@ -77,7 +78,7 @@ def trust_registries() -> None:
     text = text.replace("192.0.2.13:5000", first).replace("192.0.2.11:5000", standby)
     folder = f"/etc/containerd/certs.d/{first}"
     CLUSTER.on(NODE, f"mkdir -p {folder}; cat >{folder}/hosts.toml", text)
-    CLUSTER.on(NODE, f"cat >{folder}/ca.crt", (INVENTORY / "pki/ca.crt").read_text())
+    CLUSTER.on(NODE, f"cat >{folder}/ca.crt", (support.pki() / "ca.crt").read_text())
 
 
 def compile_programs() -> None:
