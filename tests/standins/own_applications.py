@@ -9,10 +9,10 @@ from plays import REPOSITORY
 GUIDE = (REPOSITORY / "docs/reference/presets.md").read_text()
 TRACKER, FORECAST = re.findall(r"(?s)```yaml\n(.*?)```", GUIDE)
 ALL = ["node1", "node2", "node3"]
-# By entry: the groups that change, and the risks that are added.
+# By entry: the groups that change.
 HOSTS = {
-    TRACKER: ({"neo4j": ["node3"], "minio": []}, ["NEO4J_SINGLE"]),
-    FORECAST: ({"postgresql": ALL, "minio": [], "mongodb": [], "neo4j": []}, []),
+    TRACKER: {"neo4j": ["node3"], "minio": []},
+    FORECAST: {"postgresql": ALL, "minio": [], "mongodb": [], "neo4j": []},
 }
 
 
@@ -24,11 +24,10 @@ def replace_example(inventory, entries, sources=".."):
 
 def edit_hosts(inventory, entries):
     """Step 3."""
-    content, (groups, risks) = yaml.safe_load((inventory / "hosts.yml").read_text()), HOSTS[entries]
+    content, groups = yaml.safe_load((inventory / "hosts.yml").read_text()), HOSTS[entries]
     children = content["all"]["children"]
     for name, hosts in groups.items():
         children[name] = {"hosts": {host: {} for host in hosts}}
         if not hosts:
             del children[name]
-    content["all"]["vars"]["platform_accept_risks"] += risks
     (inventory / "hosts.yml").write_text(yaml.safe_dump(content, sort_keys=False))

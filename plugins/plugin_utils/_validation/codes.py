@@ -118,7 +118,7 @@ CODES: dict[str, Code] = {
     "NEO4J_CLUSTER_SETTING": Code(ERROR, False, "A setting of a Neo4j cluster is given for the Community edition, which has none."),
     "NEO4J_NO_OUTBOX": Code(ERROR, False, "Two or more members of Neo4j Community have no outbox that keeps them equal."),
     "NEO4J_DIRECT_WRITER": Code(ERROR, False, "An application uses Neo4j, which has the outbox or several independent members."),
-    "NEO4J_SINGLE": Code(WARNING, True, "Neo4j has a single member. Its restart is an outage, which the plan refuses unless this is accepted."),
+    "NEO4J_SINGLE": Code(WARNING, True, "Neo4j has a single member. Its restart is an outage, which the plan announces."),
     "NEO4J_MEMORY": Code(ERROR, True, "Neo4j's heap and page cache leave the rest of its memory limit too small."),
     "APP_KEY_UNKNOWN": Code(ERROR, False, "An application has a key that does not exist."),
     "APP_VALUE": Code(ERROR, False, "An application's name, or the value of a key, is not accepted."),

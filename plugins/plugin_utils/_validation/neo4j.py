@@ -13,7 +13,6 @@ import typing as t
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import external
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import Hosts, Values, number
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Findings
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.risks import risks_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.tier import Tier
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.wording import listing, quantity, show
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.zones import several_zones, zones_of
@@ -70,7 +69,7 @@ def _check_direct_writers(findings: Findings, members: t.Sequence[str], hosts: H
     problems, steps = [], []
     if independent:
         problems.append(f"{listing(members)} are independent Community members, so each write would reach only one of them")
-        edit = f"leave one host in the group neo4j, such as {members[-1]}, and add NEO4J_SINGLE to platform_accept_risks"
+        edit = f"leave one host in the group neo4j, such as {members[-1]}"
         steps.append(f"{edit}, or use neo4j_edition: enterprise")
     if outbox:
         problems.append("the graph is a copy of the example API's outbox, so no backup would have the application's data and a restore would delete it")
@@ -142,8 +141,6 @@ def _check_neo4j_community(findings: Findings, name: str, tier: Tier, members: t
 def _neo4j_single(findings: Findings, name: str, host: str, values: Values) -> None:
     outbox = values.get("neo4j_applier") is True
     effect = "what reads the graph answers 503. Changes are still accepted" if outbox else "applications can neither read nor write the graph"
-    accept = "accept the outage with platform_accept_risks: [NEO4J_SINGLE]. Until then each restart is refused."
-    accepted = "NEO4J_SINGLE" in risks_of(values)
     loss = " The same holds while that host is off. If its disk is lost, so are the writes since the last backup."
     findings.add(
         "NEO4J_SINGLE",
@@ -152,7 +149,7 @@ def _neo4j_single(findings: Findings, name: str, host: str, values: Values) -> N
         variable=f"group {name}",
         value=show([host]),
         accepted="2 or more members" if outbox else "an Enterprise cluster",
-        fix="The plan announces each restart." if accepted else f"{'Add a host to the group neo4j' if outbox else 'Use Neo4j Enterprise'}, or {accept}",
+        fix="The plan announces each restart.",
     )
 
 

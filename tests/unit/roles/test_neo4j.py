@@ -128,10 +128,10 @@ def test_an_application_gets_a_user_that_may_write(edition: str, roles: list[str
     assert (user["roles"], user["state"]) == (roles, "present")
 
 
-@pytest.mark.parametrize(("members", "risks", "remain"), [(1, ["NEO4J_SINGLE"], 0), (1, [], "default"), (2, ["NEO4J_SINGLE"], "default")])
-def test_only_an_accepted_single_member_may_go(members: int, risks: list[str], remain: t.Any) -> None:
+@pytest.mark.parametrize(("members", "remain"), [(1, 0), (2, "default")])
+def test_only_a_single_member_may_go(members: int, remain: t.Any) -> None:
     groups = {"neo4j": inventory()[0]["neo4j"][:members]}
-    assert argument("neo4j", "gate.yml", "min_available", groups=groups, platform_accept_risks=risks, omit="default") == remain
+    assert argument("neo4j", "gate.yml", "min_available", groups=groups, omit="default") == remain
 
 
 def test_a_new_image_of_the_api_does_not_change_neo4j() -> None:

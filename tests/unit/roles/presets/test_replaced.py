@@ -38,7 +38,7 @@ def test_the_guide_s_entries_are_valid_and_leave_nothing_of_the_example(tmp_path
 def test_the_edits_that_are_missing_are_named(tmp_path):
     fixes = {(each.code, each.variable): each.fix for each in System(replaced(tmp_path, TRACKER)).findings()}
     assert "Delete the group minio from hosts.yml" in fixes["SERVICE_UNUSED", "group minio"]
-    assert "such as node3, and add NEO4J_SINGLE" in fixes["NEO4J_DIRECT_WRITER", "platform_apps.api.uses.neo4j"]
+    assert "such as node3" in fixes["NEO4J_DIRECT_WRITER", "platform_apps.api.uses.neo4j"]
 
 
 @pytest.mark.parametrize(("risks", "unused"), [([], ["group mongodb", "group neo4j"]), (["SERVICE_UNUSED"], [])])

@@ -86,8 +86,7 @@ def test_a_direct_writer_is_accepted_with_one_writer(members: list[str], values:
     assert judge(*with_neo4j(members, platform_apps=WRITER, neo4j_applier=False, **values)).codes() == codes
 
 
-@pytest.mark.parametrize(("risks", "says"), [([], "platform_accept_risks: [NEO4J_SINGLE]"), (["NEO4J_SINGLE"], "The plan announces")])
-def test_the_outage_of_a_single_member_can_be_accepted(risks: list[str], says: str) -> None:
-    findings = judge(*with_neo4j(["data1"], neo4j_applier=False, platform_accept_risks=risks))
+def test_the_outage_of_a_single_member_is_announced() -> None:
+    findings = judge(*with_neo4j(["data1"], neo4j_applier=False))
     assert findings.codes() == ["NEO4J_SINGLE"]
-    assert says in str(only(findings, "NEO4J_SINGLE").fix)
+    assert "The plan announces" in str(only(findings, "NEO4J_SINGLE").fix)
