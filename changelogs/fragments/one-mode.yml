@@ -6,6 +6,9 @@ breaking_changes:
     the full waits. On a running platform, a run stops before any change and prints the lines that keep its values.
   - >-
     In a tier's ``update.refused``, the wording ``KEY with a`` no longer matches. Word the difference as the plan does.
+  - >-
+    A PostgreSQL outside the platform needs the option ``ca`` in ``uses``, and a volume of an application with several
+    hosts needs ``per_host: true``. The errors name the other ways.
 removed_features:
   - >-
     ``platform_derive_settings: false``. Remove that line, and add those that the first run prints. ``true`` is still
