@@ -19,7 +19,7 @@ from backup_host import programs
 from cryptography import x509
 from frozen_formats import COMMITS, restore_latest
 from frozen_sites import Site
-from plays import write_files
+from plays import REPOSITORY, write_files
 from program_names import COLLECTIONS, PACKAGE
 
 pytestmark = [pytest.mark.servers, pytest.mark.skipif(os.geteuid(), reason="needs root")]
@@ -211,7 +211,8 @@ def test_a_newer_format_is_refused(site, newer, command):
     mark = marks(site)[newer]
     mark.write_text('{"format": 8}')
     before = stored_files(site)
-    code, shown = site.run("corrente", "restart", "web") if command == "corrente" else site.play(command)
+    restart = "env", f"PYTHONPATH={REPOSITORY}/cli", sys.executable, "-m", "corrente", "restart", "web"
+    code, shown = site.run(*restart) if command == "corrente" else site.play(command)
     after = stored_files(site)
     mark.write_text('{"format": 7}')
     assert code != 0 and "has format 8" in " ".join(shown.split()), shown
