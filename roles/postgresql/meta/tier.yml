@@ -3,7 +3,6 @@
 title: PostgreSQL
 order: 35
 calls: [gate, drain, undrain, settle, settle_new]
-# An inventory may have a group of this name for a server of its own.
 members: {minimum: 3, noun: MEMBERS, why: "after the loss of one, a commit needs a primary and a replica, and an election a majority"}
 images: [postgresql]
 memory:
