@@ -12,10 +12,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import playbook
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.action import Result, RolloutAction
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls import requests
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.staging import staging_call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import hooks, results, steps
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.context import Unresolved
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import by_ansible, outcome
 
 
@@ -24,8 +24,10 @@ class ActionModule(RolloutAction):
 
     def do_stage(self) -> Result:
         """In the role app."""
-        call = staging_call(self.inputs, self._loader, self.variables["tier"], self.variables.get("rollout", {}))
-        return self.execute(call)
+        try:
+            return self.execute(self.inputs.app_staging(self.variables["tier"]))
+        except Unresolved as error:
+            return {"failed": True, "msg": str(error)}
 
     def do_call(self) -> Result:
         """A step that has no task file."""

@@ -4,12 +4,10 @@
 
 from __future__ import annotations
 
-import os
 import typing as t
 
 from ansible.plugins.action import ActionBase
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import ansible_internals
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.release_files import mode_of, rendered
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import read_extra, read_variable, role_path, role_variables
 
@@ -29,9 +27,4 @@ class ActionModule(ActionBase):
             more = read_extra(extra, mode_of) + read_variable(self, args.pop("files_from", None), task_vars, mode_of)
             args.update(rendered(self._loader, self._templar, role_path(self), role_variables(self, task_vars), more))
         result.update(self._execute_module(module_name="novacorrente.platform.release", module_args=args, task_vars=task_vars))
-        if ansible_internals.role_paths(self._task):
-            # The tier's role, which may not be the one that asks: a rollout has its own.
-            tasks = os.path.join(os.path.dirname(role_path(self)), str(args.get("tier")), "tasks")
-            for name in ("settle", "drain", "undrain", "trial", "migrate"):
-                result[f"{name}s"] = os.path.exists(os.path.join(tasks, f"{name}.yml"))
         return result

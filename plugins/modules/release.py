@@ -411,27 +411,6 @@ started_seconds:
   description: Seconds from then until all containers were healthy.
   returned: when O(state=active) started a container
   type: float
-drains:
-  description: Whether the role can take load away from a member (C(tasks/drain.yml)).
-  returned: when used inside a role
-  type: bool
-undrains:
-  description: Whether the role can give it back (C(tasks/undrain.yml)).
-  returned: when used inside a role
-  type: bool
-trials:
-  description: Whether the role has a new member do something that tells whether it works (C(tasks/trial.yml)).
-  returned: when used inside a role
-  type: bool
-migrates:
-  description: Whether the role's releases bring migrations of data (C(tasks/migrate.yml)).
-  returned: when used inside a role
-  type: bool
-settles:
-  description: Whether the role has something to configure once for each cluster (C(tasks/settle.yml)).
-  returned: when used inside a role
-  type: bool
-  sample: true
 pulled:
   description: Images that were, or in check mode would be, pulled.
   returned: always

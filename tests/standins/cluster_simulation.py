@@ -76,10 +76,9 @@ class HostContext:
     def addresses(self, hosts):
         return list(hosts)
 
-    def role_value(self, _tier, name):
-        return self.role_values.get(name, name)
-
-    def role_options(self, tier, _file, _module, variables):
+    def role_value(self, tier, name, **variables):
+        if not name.endswith("_options"):
+            return self.role_values.get(name, name)
         found = dict.fromkeys(("masters", "sentinels", "ca_file", "key_file"), ())
         found["members"] = [{"name": host} for host in self.run.catalog[tier]["hosts"]]
         found.update(path=OWN_PAGE, through="https://example.org", hand_over=variables.get("platform_gate_hand_over"))

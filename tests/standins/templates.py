@@ -119,8 +119,6 @@ def render(role: str, path: str, tree: str = "release", **changes: t.Any) -> str
     return str(evaluate(role, (REPOSITORY / "roles" / role / "templates" / tree / f"{path}.j2").read_text(encoding="utf-8"), **changes))
 
 
-def argument(role: str, tasks: str, name: str, **changes: t.Any) -> t.Any:
-    """What the first task of a file of the role hands to its module by this name."""
-    (task, *_others) = LOADER.load_from_file(str(REPOSITORY / "roles" / role / "tasks" / tasks), trusted_as_template=True)
-    (given,) = (value[name] for value in task.values() if isinstance(value, dict) and name in value)
-    return evaluate(role, given, typed=False, **{**task.get("vars", {}), **changes})
+def argument(role: str, options: str, name: str, **changes: t.Any) -> t.Any:
+    """Returns one of the ``options`` that a role states for a module: `release`, `gate` or `settle`."""
+    return evaluate(role, f"{{{{ __{role}_{options}_options['{name}'] }}}}", typed=False, **changes)

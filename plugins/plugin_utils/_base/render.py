@@ -29,17 +29,21 @@ SUFFIX = ".j2"
 ModeOf = t.Callable[[str], str]
 
 
-def role_path(action: ActionBase) -> str:
-    """The directory of the role that the task belongs to."""
+def role_paths(action: ActionBase) -> list[str]:
+    """Returns the directories of the dependencies of the task's role, and last the role's own."""
     if not (paths := ansible_internals.role_paths(action._task)):
         raise AnsibleActionFail(f"{action._task.action} renders the templates of a role and can only be used inside one.")
-    return paths[-1]
+    return paths
+
+
+def role_path(action: ActionBase) -> str:
+    """The directory of the role that the task belongs to."""
+    return role_paths(action)[-1]
 
 
 def role_variables(action: ActionBase, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
     """The task's variables, with the options of its role and of that role's dependencies in their types."""
-    paths = [*ansible_internals.role_paths(action._task)[:-1], role_path(action)]
-    return typed_variables(task_vars, dict.fromkeys(map(os.path.realpath, paths)), action._templar)
+    return typed_variables(task_vars, dict.fromkeys(map(os.path.realpath, role_paths(action))), action._templar)
 
 
 def list_tree(base: str) -> list[str]:

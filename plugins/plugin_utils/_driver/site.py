@@ -22,8 +22,8 @@ from .._base.values import plain
 from .._catalog.sources import ROLES, role_variables
 from .._host.fingerprints import Unchanged
 from .._rollout.engine import Engine
+from .._rollout.inventory import staging
 from .._rollout.inventory.inputs import Inputs
-from .._rollout.inventory.staging import staging_call
 from .._rollout.inventory.variables import Facts
 from .._rollout.model import Entry, Plan, Values
 from .._rollout.run.record import Record
@@ -135,12 +135,9 @@ class Site:
         context = self.context(host)
         if (tier, host) in self.rendered:
             return self.rendered.pop((tier, host))
-        if self.run.catalog[tier]["role"] != ROLE:
-            return [context.tier_staging(tier, {}), *context.role(tier).checks()]
-        try:
-            return [staging_call(context, self.inventory.loader, tier, self.run.record.rollout)]
-        except AnsibleError as error:
-            raise Unresolved(str(error)) from None
+        if self.run.catalog[tier]["role"] == ROLE:
+            return [context.app_staging(tier)]
+        return [context.tier_staging(tier, {}), *staging.checks(context.role(tier), tier)]
 
     def note(self, host: str, facts: Values) -> None:
         """Records facts of a host. The variables of roles read some of them too."""

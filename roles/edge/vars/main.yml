@@ -52,3 +52,53 @@ __edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
 __edge_never_banned: >-
   {{ (edge_unlimited_networks + __platform_proxy_networks + edge_load_balancer_networks + platform_operations_networks + [platform_container_networks])
      | unique | sort }}
+
+# The options of the modules that the engine and the task files call.
+__edge_release_options:
+  state: staged
+  tier: edge
+  root: "{{ platform_root }}"
+  owner: "{{ edge_uid }}"
+  directories:
+    # nginx reaches HAProxy through a socket in the one; the socket to drain members lies in the other.
+    - path: "{{ __edge_root }}/run/api"
+    - path: "{{ __edge_root }}/run/haproxy"
+    # Answers to ACME challenges are put here from outside.
+    - path: "{{ __edge_root }}/live/acme"
+      mode: "0755"
+      owner: "0"
+  images: "{{ [edge_nginx_image, edge_haproxy_image] + ([] if __edge_balanced else [edge_keepalived_image]) }}"
+  reloadable: [haproxy, nginx]
+  files_from: __edge_files
+  validate: "{{ ([__edge_waf_check] if __edge_protection.waf else []) + __edge_checks | selectattr('service', 'in', __edge_services) | list }}"
+  reload: "{{ __edge_reloads | selectattr('service', 'in', __edge_services) | list }}"
+__edge_services: [nginx, haproxy, "{{ __edge_front }}"]
+__edge_waf_check:
+  service: nginx
+  command: [bash, /platform/nginx.sh, --check]
+__edge_checks:
+  - service: nginx
+    command: [nginx, -t, -q, -c, /etc/platform/config/nginx/nginx.conf]
+  - service: haproxy
+    command: [env, PLATFORM_STAGED=1, haproxy, -c, -f, /etc/platform/config/haproxy]
+  - service: keepalived
+    command: [/bin/bash, /etc/platform/start.sh, --config-test]
+  - service: health
+    command: [haproxy, -c, -q, -f, /etc/platform/haproxy.cfg]
+__edge_reloads:
+  # HAProxy too: their order matters.
+  - service: nginx
+    host_command: [/usr/bin/python3, config/scripts/reload.py]
+  # The virtual address stays where it is.
+  - service: keepalived
+    signal: HUP
+
+__edge_gate_options:
+  members: "{{ groups['edge'] | novacorrente.platform.members(hostvars, 443) | map('combine', {'server_name': platform_domain}) }}"
+  # The edge's own page: whether an application answers is not for the edge to say.
+  path: /.platform/edge
+  ca_file: "{{ __edge_root }}/live/tls/ca.crt"
+  edge_tls_name: "{{ __platform_edge_tls_name | default('') }}"
+  # Many load balancers do not let a host reach itself through them.
+  through: "{{ omit if __edge_balanced else 'https://' ~ platform_domain ~ '/.platform/edge' }}"
+  through_address: "{{ platform_vip }}:443"

@@ -68,3 +68,41 @@ __minio_policies:
       - Effect: Allow
         Action: [s3:PutObject]
         Resource: ["arn:aws:s3:::ledger/*"]
+
+# The options of the modules that the engine and the task files call.
+__minio_release_options:
+  state: staged
+  tier: minio
+  root: "{{ platform_root }}"
+  owner: "{{ minio_uid }}"
+  directories: "{{ minio_drives | map('community.general.dict_kv', 'path') | list }}"
+  images: ["{{ minio_image }}"]
+  reload:
+    - service: minio
+      signal: HUP
+
+__minio_gate_options:
+  members: "{{ groups['minio'] | novacorrente.platform.members(hostvars, 9000) }}"
+  ca_file: "{{ platform_pki_dir }}/ca.crt"
+  access_key: "{{ minio_root_user }}"
+  secret_key: "{{ minio_root_password }}"
+  region: "{{ minio_region }}"
+  probe_bucket: "{{ minio_buckets | reject('in', __minio_locked) | map(attribute='name') | first | default('') }}"
+# What is written there cannot be removed.
+__minio_locked: "{{ minio_buckets | selectattr('locked_days', 'defined') | selectattr('locked_days') }}"
+
+__minio_settle_options:
+  endpoints: "{{ minio_admin_endpoints }}"
+  ca_certificate: "{{ platform_ca_certificate }}"
+  access_key: "{{ minio_root_user }}"
+  secret_key: "{{ minio_root_password }}"
+  region: "{{ minio_region }}"
+  buckets: "{{ minio_buckets + __minio_app_buckets | map('community.general.dict_kv', 'name') | map('combine', {'noncurrent_days': 30}) | list }}"
+  replication: "{{ minio_replication or omit }}"
+  policies: "{{ minio_policies + __minio_apps | map(attribute='policy') | list + __minio_people.policies }}"
+  users: "{{ minio_users + __minio_apps | map(attribute='user') | list + __minio_people.users
+    + __platform_ended_logins | map('community.general.dict_kv', 'access_key') | map('combine', {'state': 'absent'}) | list }}"
+  tracked: "{{ minio_users | map(attribute='access_key') | reject('in', __platform_own_logins) | list }}"
+__minio_people: "{{ __platform_people | novacorrente.platform._people_accounts('s3') }}"
+__minio_app_buckets: "{{ __minio_apps | selectattr('state', 'eq', 'present') | map(attribute='buckets') | flatten | unique
+  | reject('in', minio_buckets | map(attribute='name') | list) | list }}"

@@ -40,3 +40,38 @@ __mongodb_example_indexes:
   - {database: "{{ mongodb_database }}", collection: insights, name: pending, keys: [{pending.change_id: 1}], sparse: true}
   - {database: "{{ mongodb_database }}", collection: insights, name: buried, keys: [{buried: 1}], sparse: true}
   - {database: "{{ mongodb_database }}", collection: outbox, name: change_id, keys: [{change_id: 1}], unique: true}
+
+# The options of the modules that the engine and the task files call.
+__mongodb_release_options:
+  state: staged
+  tier: mongodb
+  root: "{{ platform_root }}"
+  owner: "{{ mongodb_uid }}"
+  directories:
+    - path: "{{ mongodb_root }}/data"
+  images: ["{{ mongodb_image }}"]
+  reload:
+    - service: mongodb
+      # On the host: the image has no client of which all images can be sure.
+      host_command: [/usr/bin/python3, config/rotate-certificates.py, "{{ __platform_ip }}"]
+
+__mongodb_gate_options:
+  members: "{{ groups['mongodb'] | novacorrente.platform.members(hostvars, 27017) }}"
+  # Not as a user: a member that is delayed or new has none yet, and a password may just be changing.
+  key_file: "{{ mongodb_root }}/current/secrets/keyfile"
+  ca_file: "{{ mongodb_root }}/live/tls/ca.crt"
+
+__mongodb_settle_options:
+  set_name: "{{ mongodb_set_name }}"
+  ca_file: "{{ mongodb_root }}/live/tls/ca.crt"
+  key_file: "{{ mongodb_root }}/current/secrets/keyfile"
+  members: "{{ mongodb_members }}"
+  settings: "{{ mongodb_replication_settings }}"
+  roles: "{{ mongodb_roles }}"
+  users: "{{ mongodb_users + query('novacorrente.platform.app_accounts', 'mongodb')
+    + (__platform_people | novacorrente.platform._people_accounts('mongodb')).users
+    + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
+  tracked: "{{ mongodb_users | map(attribute='name') | reject('in', __platform_own_logins) | list }}"
+  indexes: "{{ mongodb_indexes }}"
+  profilers: "{{ mongodb_profilers }}"
+  sync_timeout: "{{ mongodb_sync_timeout }}"

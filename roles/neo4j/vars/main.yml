@@ -48,3 +48,48 @@ __neo4j_ask_applier:
 __neo4j_appliers_run: >-
   {{ groups['neo4j'] | map('extract', hostvars, 'app_applier_release') | map('default', {})
      | selectattr('state', 'defined') | selectattr('state', 'eq', 'new') | list | length == 0 }}
+
+# The options of the modules that the engine and the task files call.
+__neo4j_release_options:
+  state: staged
+  tier: neo4j
+  root: "{{ platform_root }}"
+  owner: "{{ neo4j_uid }}"
+  directories:
+    - path: "{{ neo4j_root }}/data"
+    - path: "{{ neo4j_root }}/logs"
+  images: "{{ [neo4j_image] }}"
+  validate: "{{ [__neo4j_apoc_check] if neo4j_apoc | bool else [] }}"
+
+__neo4j_gate_options:
+  edition: "{{ neo4j_edition }}"
+  members: "{{ groups['neo4j'] | novacorrente.platform.members(hostvars, 7687) }}"
+  password: "{{ neo4j_password }}"
+  # A new one is settled when all members have had their turn.
+  previous_password: "{{ neo4j_previous_password | default(omit) }}"
+  ca_file: "{{ platform_pki_dir }}/ca.crt"
+  outbox: "{{ __neo4j_gate_outbox if neo4j_applier | bool and __neo4j_appliers_run else omit }}"
+  # A restart of the only member is an outage. The plan announces it.
+  min_available: "{{ 0 if groups['neo4j'] | length == 1 else omit }}"
+  # Seconds. The first question that a Java machine is asked after its start takes several where the processors are busy.
+  timeout: 15
+
+__neo4j_settle_options:
+  members: "{{ neo4j_members | reject('in', __neo4j_silent) | map('regex_replace', '$', ':7687') | list }}"
+  edition: "{{ neo4j_edition }}"
+  ca_certificate: "{{ platform_ca_certificate }}"
+  password: "{{ neo4j_password }}"
+  previous_password: "{{ neo4j_previous_password | default(omit) }}"
+  users: "{{ __neo4j_present + (__platform_people | novacorrente.platform._people_accounts('neo4j ' ~ neo4j_edition)).users
+    + __platform_ended_logins | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list }}"
+  tracked: "{{ neo4j_users | map(attribute='name') | reject('in', __platform_own_logins) | list }}"
+  constraints: "{{ neo4j_constraints }}"
+  indexes: "{{ neo4j_indexes }}"
+# The role architect reads and writes data, indexes and constraints.
+__neo4j_all: "{{ neo4j_users + query('novacorrente.platform.app_accounts', 'neo4j') | map('combine', {'roles': ['architect']}) }}"
+# Community has no roles.
+__neo4j_present: "{{ __neo4j_all if neo4j_edition == 'enterprise' else __neo4j_all | map('combine', {'roles': []}) | list }}"
+# A host that is lost does not keep the others from what they need. Outside of a rollout nobody was asked.
+__neo4j_silent: "{{ __neo4j_planned | dict2items | selectattr('value.state', 'eq', 'silent') | map(attribute='key')
+  | novacorrente.platform.addresses(hostvars) }}"
+__neo4j_planned: "{{ rollout.plan.tiers.neo4j.members | default({}) }}"

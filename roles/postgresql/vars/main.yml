@@ -57,3 +57,51 @@ __postgresql_backup_users: "{{ [{'name': 'backup', 'password': backup_postgresql
   if __postgresql_backed_up else [{'name': 'backup', 'state': 'absent'}] }}"
 __postgresql_ended_users: "{{ ['member', 'pooler', 'monitor'] | product([__platform_other_login]) | map('join')
   | map('community.general.dict_kv', 'name') | map('combine', {'state': 'absent'}) | list if __platform_ended_logins else [] }}"
+
+# The options of the modules that the engine and the task files call.
+__postgresql_release_options:
+  state: staged
+  tier: postgresql
+  root: "{{ platform_root }}"
+  owner: "{{ __postgresql_uid }}"
+  directories:
+    - {path: "{{ __postgresql_root }}/data/server", mode: "0700"}
+    - {path: "{{ __postgresql_root }}/data/etcd", mode: "0700"}
+  images: ["{{ postgresql_image }}"]
+  validate:
+    - service: server
+      command: [python3, -B, /etc/platform/check_release.py]
+  # etcd and the exporter read their certificates for each connection.
+  reload:
+    - {service: server, signal: HUP}
+    - {service: transaction, signal: HUP}
+    - {service: session, signal: HUP}
+    - service: router
+      command: [python3, -B, /etc/platform/reload_router.py]
+  hints:
+    "Waiting for .* to answer": An empty member starts only when the others answer, see docs/runbooks/postgresql-recovery.md.
+
+__postgresql_release_checks:
+  _postgresql_image: "{{ __postgresql_image_options }}"
+__postgresql_image_options:
+  image: "{{ postgresql_image }}"
+  directory: "{{ __postgresql_root }}"
+  address: "{{ __postgresql_addresses[inventory_hostname] }}:{{ __postgresql_ports.server }}"
+  extensions: >-
+    {{ (postgresql_accounts | rejectattr('state', 'defined') | list
+        + postgresql_accounts | selectattr('state', 'defined') | rejectattr('state', 'eq', 'absent') | list
+        + query('novacorrente.platform.app_accounts', 'postgresql'))
+       | selectattr('extensions', 'defined') | map(attribute='extensions') | flatten }}
+
+__postgresql_gate_options:
+  cluster: "{{ __postgresql_cluster }}"
+  hand_over: "{{ platform_gate_hand_over | default(false) }}"
+
+__postgresql_settle_options:
+  cluster: "{{ __postgresql_cluster }}"
+  config: "{{ __postgresql_config.shared }}"
+  users: "{{ __postgresql_users + __postgresql_backup_users + __postgresql_ended_users + postgresql_accounts
+    + query('novacorrente.platform.app_accounts', 'postgresql') }}"
+  tracked: "{{ postgresql_accounts | map(attribute='name') | list }}"
+  sync_timeout: "{{ postgresql_sync_timeout }}"
+  complete: true

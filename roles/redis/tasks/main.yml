@@ -5,21 +5,5 @@
   when: "'ansible_local' not in ansible_facts"
 
 - name: Stage the release
-  novacorrente.platform.release:
-    state: staged
-    tier: redis
-    root: "{{ platform_root }}"
-    owner: "{{ redis_uid }}"
-    directories:
-      - path: "{{ redis_root }}/data/cache"
-      - path: "{{ redis_root }}/data/queue"
-      - path: "{{ redis_root }}/data/sentinel"
-    images: ["{{ redis_image }}"]
-    reload:
-      - service: cache
-        command: [/bin/sh, /etc/platform/reload.sh, cache]
-      - service: queue
-        command: [/bin/sh, /etc/platform/reload.sh, queue]
-      - service: sentinel
-        command: [/bin/sh, /etc/platform/reload.sh, sentinel]
+  novacorrente.platform.release: "{{ __redis_release_options }}"
   register: redis_release

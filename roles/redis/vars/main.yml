@@ -36,3 +36,36 @@ __redis_search_rules: "{{ ['-flushdb'] if redis_modules | select('search', 'sear
 
 __redis_has_applications: >-
   {{ query('novacorrente.platform.app_accounts', 'redis') | selectattr('state', 'eq', 'present') | list | length > 0 }}
+
+# The options of the modules that the engine and the task files call.
+__redis_release_options:
+  state: staged
+  tier: redis
+  root: "{{ platform_root }}"
+  owner: "{{ redis_uid }}"
+  directories:
+    - path: "{{ redis_root }}/data/cache"
+    - path: "{{ redis_root }}/data/queue"
+    - path: "{{ redis_root }}/data/sentinel"
+  images: ["{{ redis_image }}"]
+  reload:
+    - service: cache
+      command: [/bin/sh, /etc/platform/reload.sh, cache]
+    - service: queue
+      command: [/bin/sh, /etc/platform/reload.sh, queue]
+    - service: sentinel
+      command: [/bin/sh, /etc/platform/reload.sh, sentinel]
+
+__redis_gate_options:
+  masters:
+    - name: cache
+      members: "{{ groups['redis'] | novacorrente.platform.members(hostvars, __redis_ports.cache) }}"
+      persistent: false
+    - name: queue
+      members: "{{ groups['redis'] | novacorrente.platform.members(hostvars, __redis_ports.queue) }}"
+  sentinels: "{{ groups['redis'] | novacorrente.platform.members(hostvars, __redis_ports.sentinel) }}"
+  username: admin
+  password: "{{ redis_admin_password }}"
+  ca_file: "{{ platform_root }}/redis/live/tls/ca.crt"
+  # A master is asked about twice: whether another could take over, and, once one has, whether it may go.
+  hand_over: "{{ platform_gate_hand_over | default(false) }}"

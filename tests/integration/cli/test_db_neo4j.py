@@ -168,9 +168,9 @@ def test_apoc_reaches_no_file_and_no_address(site):
 
 
 def test_an_image_without_apoc_is_refused(site):
-    program, *words = templates.argument("neo4j", "stage.yml", "validate", neo4j_apoc=True)[0]["command"]
+    program, *words = templates.argument("neo4j", "release", "validate", neo4j_apoc=True)[0]["command"]
     run = ["docker", "run", "--rm", "--network=none", f"--user={USER}", f"--entrypoint={program}"]
     site.run(*run, IMAGE, *words)
     said = site.run(*run, "--tmpfs=/var/lib/neo4j/labs", IMAGE, *words, status=1).stderr
     assert b"neo4j_apoc is true, and the image has no APOC" in said
-    assert templates.argument("neo4j", "stage.yml", "validate") == []
+    assert templates.argument("neo4j", "release", "validate") == []

@@ -49,7 +49,7 @@ def planned(**states: str) -> dict[str, t.Any]:
 def test_a_lost_member_does_not_keep_the_others_from_being_settled(known: dict[str, t.Any], settled: int) -> None:
     groups, _hostvars = inventory()
     addresses = evaluate("neo4j", "{{ neo4j_members | map('regex_replace', '$', ':7687') | list }}", groups=groups)
-    assert argument("neo4j", "settle.yml", "members", groups=groups, **known) == addresses[:settled]
+    assert argument("neo4j", "settle", "members", groups=groups, **known) == addresses[:settled]
 
 
 def test_a_member_that_was_emptied_is_settled_whatever_became_of_the_others() -> None:
@@ -114,8 +114,8 @@ def test_the_outbox_is_the_default_of_the_example_only(without: tuple[str, ...],
 def test_direct_mode_needs_nothing_of_the_example() -> None:
     known = changed("api", "mongodb", platform_images={"neo4j": "neo4j@sha256:1"})
     assert list(yaml.safe_load(render("neo4j", "compose.yml", **known))["services"]) == ["neo4j"]
-    assert argument("neo4j", "stage.yml", "images", **known) == ["neo4j@sha256:1"]
-    assert argument("neo4j", "settle.yml", "users", **known) == []
+    assert argument("neo4j", "release", "images", **known) == ["neo4j@sha256:1"]
+    assert argument("neo4j", "settle", "users", **known) == []
 
 
 @pytest.mark.parametrize(("edition", "roles"), [("community", []), ("enterprise", ["architect"])])
@@ -123,7 +123,7 @@ def test_an_application_gets_a_user_that_may_write(edition: str, roles: list[str
     app = {"image": "registry.example.org/own:1", "hosts": "api"}
     apps = {"my-app": {**app, "uses": {"neo4j": {}}}, "other": app}
     known = changed(platform_apps=apps, neo4j_applier=False, neo4j_edition=edition, platform_ca_passphrase="a passphrase")
-    (user,) = argument("neo4j", "settle.yml", "users", **known)
+    (user,) = argument("neo4j", "settle", "users", **known)
     assert settings.NAME.fullmatch(user["name"]) and len(user["password"]) >= 8
     assert (user["roles"], user["state"]) == (roles, "present")
 
@@ -131,7 +131,7 @@ def test_an_application_gets_a_user_that_may_write(edition: str, roles: list[str
 @pytest.mark.parametrize(("members", "risks", "remain"), [(1, ["NEO4J_SINGLE"], 0), (1, [], "default"), (2, ["NEO4J_SINGLE"], "default")])
 def test_only_an_accepted_single_member_may_go(members: int, risks: list[str], remain: t.Any) -> None:
     groups = {"neo4j": inventory()[0]["neo4j"][:members]}
-    assert argument("neo4j", "gate.yml", "min_available", groups=groups, platform_accept_risks=risks, omit="default") == remain
+    assert argument("neo4j", "gate", "min_available", groups=groups, platform_accept_risks=risks, omit="default") == remain
 
 
 def test_a_new_image_of_the_api_does_not_change_neo4j() -> None:
@@ -148,5 +148,5 @@ def test_the_gate_waits_for_no_applier_that_the_rollout_starts_later(states: tup
     known = changed()
     for host, state in zip(known["groups"]["neo4j"], states, strict=False):
         known["hostvars"][host]["app_applier_release"] = {"state": state}
-    outbox = argument("neo4j", "gate.yml", "outbox", omit="none", __neo4j_gate_outbox="all", **known)
+    outbox = argument("neo4j", "gate", "outbox", omit="none", __neo4j_gate_outbox="all", **known)
     assert outbox == ("all" if waits else "none")

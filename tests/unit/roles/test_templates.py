@@ -67,7 +67,7 @@ def test_another_order_of_the_nodes_of_minio_is_known_as_that() -> None:
     ],
 )
 def test_the_gate_of_minio_writes_where_it_can_remove_it_again(buckets: list[dict[str, t.Any]], probed: str) -> None:
-    assert argument("minio", "gate.yml", "probe_bucket", minio_buckets=buckets) == probed
+    assert argument("minio", "gate", "probe_bucket", minio_buckets=buckets) == probed
 
 
 @pytest.mark.parametrize("edition", ["community", "enterprise"])

@@ -3,10 +3,8 @@
 
 from __future__ import annotations
 
-import dataclasses
 import functools
 import os
-import time
 import typing as t
 
 from ansible.errors import AnsibleError
@@ -27,6 +25,7 @@ from ..planning import members, plan, plan_text, rollback, updating
 from ..run.state import concerned, selected
 from ..steps import calls, steps
 from ..turns import by_ansible
+from . import staging
 from .deployed import Deployed
 from .roles import Role
 from .variables import Lazy, Variables
@@ -182,23 +181,20 @@ class Inputs(Variables):
     def addresses(self, hosts: t.Sequence[str]) -> list[str]:
         return list(addresses(hosts, self.raw["hostvars"]))
 
-    def role(self, tier: str) -> Role:
+    def role(self, name: str, **variables: object) -> Role:
+        """Returns a role of the collection on this host. ``variables`` come before all others."""
         rollout = self.run.record.rollout or self.raw.get("rollout", {})
-        overriding = {**load_extra_vars(self.loader), "rollout": rollout}
-        return Role(tier, self.loader, self.templar, self.raw, overriding)
+        overriding = {**load_extra_vars(self.loader), "rollout": rollout, "tier": name, **variables}
+        return Role(name, self.loader, self.templar, self.raw, overriding)
 
-    def role_value(self, tier: str, name: str) -> t.Any:
-        return self.role(tier).value(name)
+    def role_value(self, tier: str, name: str, **variables: object) -> t.Any:
+        return self.role(tier, **variables).value(name)
 
-    def role_options(self, tier: str, file: str, module: str, variables: Values) -> dict[str, t.Any]:
-        return self.role(tier).options(file, module, variables)
+    def app_staging(self, tier: str) -> calls.Call:
+        return staging.of_application(self.role("app", tier=tier), tier)
 
     def tier_staging(self, tier: str, variables: Values) -> calls.Call:
         """A release keeps the accounts of removed applications, which the host's own facts list."""
         known = self.inspected(self.host).get("applications")
         facts = {"ansible_facts": {"ansible_local": {"platform": known}}} if known else {}
-        call = self.role(tier).staging({**facts, **variables})
-        if tier != self.variables["platform_restart"]:
-            return call
-        since = self.run.record.rollout.get("started") or time.time()
-        return dataclasses.replace(call, arguments={**call.arguments, "restarted_since": since})
+        return staging.of_service(self.role(tier, **facts, **variables), tier)

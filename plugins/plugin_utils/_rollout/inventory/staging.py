@@ -1,47 +1,72 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Makes the call that stages the release of an application, for the engine and for the role app."""
+"""Renders the release of a member, and makes the call that stages it."""
 
 from __future__ import annotations
 
 import os
 import time
-import typing as t
+
+from ansible.errors import AnsibleError
 
 from ..._apps.inventory import Applications
-from ..._apps.load import APP_ROLE
 from ..._base.options import typed_variables
 from ..._base.release_files import mode_of, rendered
 from ..._base.render import files_of
 from ..._base.values import plain
-from ..._catalog.sources import ROLES, role_variables
+from ..._catalog.sources import ROLES
 from ..calls.kinds import StageRelease
-from ..model import Values
-from ..steps.calls import Call
-from .inputs import Inputs
+from ..calls.requests import Call
+from ..model import Json, Values
+from ..steps.context import Unresolved
+from .roles import Role
 
 # The proxy takes up a renewed certificate without a restart.
 RELOAD = {"service": "proxy", "command": ["/.platform/busybox", "sh", "/etc/platform/certificate.sh"]}
 
 
-def staging_call(inputs: Inputs, loader: t.Any, tier: str, rollout: Values) -> Call:
-    """``rollout`` is the variable of that name, which a plan does not have."""
-    own = role_variables(loader, APP_ROLE, "vars")
-    variables = {**role_variables(loader, APP_ROLE), **inputs.raw, **own, "tier": tier}
-    applications = Applications(variables, inputs.templar.copy_with_new_env(available_variables=variables))
-    settings, release = plain(applications.settings_for_role(tier)), applications.release(tier)
-
-    roles = [os.path.realpath(path) for path in (os.path.join(ROLES, "platform"), APP_ROLE)]
-    variables = typed_variables({**variables, "__app_settings": settings}, roles, inputs.templar)
-    arguments = {
+def of_application(role: Role, tier: str) -> StageRelease:
+    """Returns the call for an application. ``role`` is the role app."""
+    try:
+        applications = Applications(role.variables, role.templar)
+        settings, release = plain(applications.settings_for_role(tier)), applications.release(tier)
+    except AnsibleError as error:
+        raise Unresolved(str(error)) from None
+    options = {
         "owner": settings["owner"],
         "images": release["images"],
-        "hints": own["__app_hints"],
+        "hints": role.value("__app_hints"),
         "from_image": release["from_image"],
         "reload": [RELOAD] if settings["kind"] == "web" else [],
-        **rendered(loader, inputs.templar, APP_ROLE, variables, files_of(release["files"], mode_of)),
     }
     if settings["starts_first"]:
-        arguments["slots"] = settings["slots"]
-    since = rollout.get("started") or time.time() if tier == inputs.variables["platform_restart"] else None
-    root = str(inputs.variables["platform_root"])
-    return StageRelease(tier=tier, root=root, options=plain(arguments), restarted_since=since)
+        options["slots"] = settings["slots"]
+    return staging(role, tier, options, release["files"], {"__app_settings": settings})
+
+
+def of_service(role: Role, tier: str) -> StageRelease:
+    """Returns the call for one of the collection's own tiers, with the options that its role states."""
+    options = role.value(f"__{tier}_release_options")
+    files = role.value(options.pop("files_from")) if "files_from" in options else {}
+    return staging(role, tier, options, files, {})
+
+
+def checks(role: Role, tier: str) -> list[Call]:
+    """Returns the calls that check a staged release. The role may state them, as options by module."""
+    name = f"__{tier}_release_checks"
+    return [Call(module, options) for module, options in role.value(name).items()] if name in role.variables else []
+
+
+def staging(role: Role, tier: str, options: Json, files: Values, more: Json) -> StageRelease:
+    """Adds the ``files`` and the role's templates, which get ``more`` variables, to the ``options``."""
+    roles = [os.path.realpath(os.path.join(ROLES, "platform")), role.path]
+    variables = typed_variables({**role.variables, **more}, roles, role.templar)
+    try:
+        content = rendered(role.loader, role.templar, role.path, variables, files_of(files, mode_of))
+        options = plain({**options, **content})
+    except AnsibleError as error:
+        raise Unresolved(str(error)) from None
+    since = None
+    if tier == role.value("platform_restart"):
+        since = role.variables["rollout"].get("started") or time.time()
+    root = str(role.value("platform_root"))
+    return StageRelease(tier=tier, root=root, options=options, restarted_since=since)

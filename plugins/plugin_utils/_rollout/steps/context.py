@@ -94,14 +94,11 @@ class Context(t.Protocol):
 
     def addresses(self, hosts: t.Sequence[str]) -> list[str]: ...
 
-    def role_value(self, tier: str, name: str) -> t.Any:
-        """Returns a variable as the tier's role has it. This and the next two raise Unresolved."""
-
-    def role_options(self, tier: str, file: str, module: str, variables: Json) -> dict[str, t.Any]:
-        """Returns the options of a module in a task file of the tier's role, with further ``variables``."""
+    def role_value(self, tier: str, name: str, **variables: object) -> t.Any:
+        """Returns a variable as the tier's role has it with further ``variables``. Raises Unresolved."""
 
     def tier_staging(self, tier: str, variables: Json) -> Call:
-        """Returns the call that stages the release of one of the collection's own tiers."""
+        """Returns the call that stages the release of one of the collection's own tiers. Raises Unresolved."""
 
 
 def settings_of(context: Context) -> Settings:

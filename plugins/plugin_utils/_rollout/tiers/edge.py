@@ -63,7 +63,7 @@ def leader(member: Member) -> Calls:
 
 def gate(member: Member) -> Calls:
     """Checks the edge's own page, and that each application which has answered before a turn answers after it."""
-    step, options = member.at.step, gate_options(member, "http_gate")
+    step, options = member.at.step, gate_options(member)
     assert isinstance(step, steps.Asking)
     # Before the last reload, another member may answer at the virtual address with the certificate that is replaced.
     # The only member gets a new virtual address only in its turn.

@@ -39,9 +39,9 @@ class Member:
         """Returns a variable as the tier's role has it."""
         return self.context.role_value(self.tier, name)
 
-    def options(self, file: str, module: str, **variables: object) -> dict[str, t.Any]:
-        """Returns the options that a task file of the tier's role gives to a module."""
-        return self.context.role_options(self.tier, file, module, variables)
+    def options(self, name: str, **variables: object) -> dict[str, t.Any]:
+        """Returns the options of a module, which the tier's role states in `__<tier>_<name>_options`."""
+        return dict(self.context.role_value(self.tier, f"__{self.tier}_{name}_options", **variables))
 
     def call(self, module: str, arguments: Json, host: str = "") -> Call:
         """Returns a call whose arguments may have secrets."""
@@ -54,11 +54,11 @@ class Member:
 Hook = t.Callable[[Member], Calls]
 
 
-def gate_options(member: Member, module: str) -> dict[str, t.Any]:
+def gate_options(member: Member) -> dict[str, t.Any]:
     """Returns the gate's options. Before a leader stops, its gate asks whether another member could take over."""
     step = member.at.step
     hands_over = isinstance(step, steps.Asking) and step.phase == BEFORE
-    own = member.options("gate", module, platform_gate_hand_over=hands_over)
+    own = member.options("gate", platform_gate_hand_over=hands_over)
     return {**calls.question(member.at, member.context), **own}
 
 
@@ -66,13 +66,13 @@ def gate(module: str, on_controller: bool = False) -> Hook:
     """Returns a hook that asks a gate. Some clients of databases are installed only on the controller."""
 
     def ask(member: Member) -> Calls:
-        return member.make(member.call(module, gate_options(member, module), CONTROLLER if on_controller else ""))
+        return member.make(member.call(module, gate_options(member), CONTROLLER if on_controller else ""))
 
     return ask
 
 
 def configure(module: str, on_controller: bool = False) -> Hook:
     def apply(member: Member) -> Calls:
-        return member.make(member.call(module, member.options("settle", module), CONTROLLER if on_controller else ""))
+        return member.make(member.call(module, member.options("settle"), CONTROLLER if on_controller else ""))
 
     return apply

@@ -6,13 +6,13 @@ from .member import Calls, Hook, Member, configure, gate_options
 
 
 def gate(member: Member) -> Calls:
-    arguments = {**gate_options(member, "mongodb_gate"), "changed_before": list(member.at.turn.seen)}
+    arguments = {**gate_options(member), "changed_before": list(member.at.turn.seen)}
     return member.make(member.call("mongodb_gate", arguments))
 
 
 def drain(member: Member) -> Calls:
     """Makes another member the primary. There is nothing to undo later."""
-    cluster = member.options("gate", "mongodb_gate")
+    cluster = member.options("gate")
     arguments = {name: cluster[name] for name in ("members", "ca_file", "key_file")}
     return member.make(member.call("mongodb_step_down", {**arguments, "member": member.host, "root": member.root}))
 

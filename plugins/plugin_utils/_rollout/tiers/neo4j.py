@@ -11,7 +11,7 @@ from .member import Calls, Hook, Member, configure, gate_options
 
 def gate(member: Member) -> Calls:
     """Asks the gate. While MongoDB or the appliers are new, nobody follows the outbox yet, so that is not checked."""
-    options = gate_options(member, "neo4j_gate")
+    options = gate_options(member)
     planned = member.context.run.plan["tiers"]
     if is_new(planned.get("mongodb", {})) or is_new(planned.get("applier", {})):
         options.pop("outbox", None)
@@ -36,7 +36,7 @@ def configure_new(member: Member) -> Calls:
     hosts = unconfigured(member.context.run, member.tier)
     if not hosts or member.value("neo4j_edition") != "community":
         return {}
-    arguments = member.options("settle", "neo4j_settings", neo4j_members=member.context.addresses(hosts))
+    arguments = member.options("settle", neo4j_members=member.context.addresses(hosts))
     answer = yield from ask(member.call("neo4j_settings", arguments, CONTROLLER))
     if answer.failed:
         return {"said": [f"{', '.join(hosts)}: not configured yet. {answer.message}"]}

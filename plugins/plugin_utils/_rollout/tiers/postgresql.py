@@ -20,7 +20,7 @@ def gate_with_extensions(member: Member) -> Calls:
         old = {image for told in members for image in images_of(told, told.get("release", ""))}
         own = run.staged(member.tier, member.host)
         for image in sorted(old.difference(images_of(own, own.get("current", "")))):
-            arguments = {**member.options("main", "_postgresql_image"), "image": image, "extensions": []}
+            arguments = {**member.options("image"), "image": image, "extensions": []}
             answer = yield from ask(member.call("_postgresql_image", arguments))
             if missing := t.cast(list[str], answer.result.get("missing")):
                 text = f"The old image lacks extensions that the databases use: {', '.join(missing)}."

@@ -10,7 +10,7 @@ NOTICE_SECONDS = 2.7
 
 def drain(member: Member) -> Calls:
     """Makes other members the masters of the cache and of the queue. There is nothing to undo later."""
-    cluster = member.options("gate", "redis_gate")
+    cluster = member.options("gate")
     arguments = {
         "member": member.host,
         "masters": [{"name": each["name"], "members": each["members"]} for each in cluster["masters"]],

@@ -22,7 +22,7 @@ WITH_API = unplaced(SOURCES)
 
 def staged(state="changed", *reasons, **more):
     release = {"release": "new", "current": "old" if state == "changed" else "new"}
-    return {"state": state, "reasons": list(reasons), "starts_first": False, "drains": False, "slot": "", **release, **more}
+    return {"state": state, "reasons": list(reasons), "starts_first": False, "slot": "", **release, **more}
 
 
 def gate(margin=1, reasons=(), observed=None, **members):
