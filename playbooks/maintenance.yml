@@ -43,7 +43,7 @@
       ignore_errors: true
 
     - name: Abort if a host cannot report its pending work
-      novacorrente.platform._rollout_run: {do: record, problem: "{{ inventory_hostname }}: {{ host_due.msg }}", stops: the host}
+      novacorrente.platform._rollout_run: {do: record, problem: "{{ inventory_hostname }}: {{ host_due.msg }}", stops: true}
       when: host_due is failed or host_due is unreachable
 
 # The plan is that of a rollout in which every tier of such a host restarts.

@@ -24,6 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.hear
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.lock import HEARTBEAT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.playbook_display import display_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import HOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import UNCLEAR
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import outcome
@@ -43,7 +44,7 @@ class ActionModule(RolloutAction):
                 kept = record.Record()
             elif not kept.rollout and "run" in self.variables.get("rollout", {}):
                 # A playbook of the user's own has opened the run.
-                kept.rollout = plain(self.variables["rollout"])
+                kept.rollout, kept.has_lock = plain(self.variables["rollout"]), True
         result: Result = {}
         # `corrente` has driven the run up to here, and Ansible has yet to do what it has handed over.
         if run.recall("resumes"):
@@ -140,13 +141,13 @@ class ActionModule(RolloutAction):
                 display_of(driver.site).live(self.variables.get("platform_domain", ""))
         return {}
 
-    def do_record(self, problem: str, stops: str = "") -> Result:
-        """Records a problem. ``stops`` is a subject whose failure keeps all turns from beginning."""
-        record.add(self.host, problems=[problem], outcomes={stops: UNCLEAR} if stops else {})
+    def do_record(self, problem: str, stops: bool = False) -> Result:
+        """Records a problem of this host. One that ``stops`` the run keeps all turns from beginning."""
+        record.add(self.host, problems=[problem], outcomes=[(HOST, UNCLEAR)] if stops else [])
         return {}
 
-    def do_rescue(self, what: str, stops: str = "", advice: str = "") -> Result:
+    def do_rescue(self, what: str, advice: str = "") -> Result:
         """Records why a task has just failed. The run goes on, and fails at its end."""
         cause = outcome.Failure(failed_commands.in_rescue(self.inputs.raw)).cause
         problem = f"{what}: {cause}\n{advice}".rstrip()
-        return {**self.do_record(problem, stops), "msg": problem}
+        return {**self.do_record(problem), "msg": problem}

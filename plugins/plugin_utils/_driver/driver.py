@@ -43,8 +43,8 @@ Work = t.Callable[[], Answer]
 # Seconds between two lines about a call that takes long.
 SILENCE = 15
 AUDIT = "logger --tag platform-audit --priority authpriv.notice --size 8192"
-# An interrupted run does not wait for these modules, nor for a gate.
-LEFT_RUNNING = ("release", "app_command", "app_pages")
+# An interrupted run does not wait for these calls.
+LEFT_RUNNING = (kinds.Command, kinds.Gate, kinds.AskGate, kinds.ReleaseCall, kinds.AppCommand, kinds.Pages)
 # These steps leave nothing behind.
 TEMPORARY = (steps.Begin, steps.Silence, steps.Backups)
 
@@ -112,7 +112,7 @@ class Driver:
         self.engine.warnings.clear()
 
     def abort(self) -> None:
-        is_taking = any(isinstance(call, (kinds.TakeLock, kinds.UpdateLock)) for _branch, call in self.waiting.values())
+        is_taking = any(isinstance(call, kinds.TakeLock) for _branch, call in self.waiting.values())
         if self.site.run.dry or not (is_taking or self.site.run.has_lock):
             return
         # The terminal may be gone.
@@ -121,9 +121,11 @@ class Driver:
         for future, (_branch, call) in self.waiting.items():
             if isinstance(call, kinds.TakeLock) and (taken := LockAnswer(future.result())).held:
                 self.engine.note_lock(taken)
-            elif call.module and not call.module.endswith("_gate") and call.module not in LEFT_RUNNING:
+            elif isinstance(call, (kinds.Drain, kinds.Undrain)):
                 # A drain that is on its way must not arrive after the repair.
-                concurrent.futures.wait([future], SILENCE if call.module != "haproxy_server" else None)
+                concurrent.futures.wait([future])
+            elif not isinstance(call, LEFT_RUNNING):
+                concurrent.futures.wait([future], SILENCE)
         self.waiting = {}
         self.drive(self.engine.abort())
 

@@ -9,6 +9,7 @@ import time
 import typing as t
 
 from .._base import run_result, short_output, timeline
+from .._rollout.calls import kinds
 from .._rollout.model import HostStep, Plan
 from .._rollout.steps import steps
 from .._rollout.steps.calls import Call
@@ -18,13 +19,15 @@ from .reports import archive_of
 from .site import Site
 
 # What a call does that may take long.
-WORK = {
-    "staged": "staging the release, and pulling its image",
-    "active": "waiting for the new containers",
-    "retired": "waiting for the old containers to stop",
-    "drained": "waiting for the open requests",
-    "app_command": "running a command of the release",
-    "gate": "waiting for the gate",
+WORK: dict[type[Call], str] = {
+    kinds.StageRelease: "staging the release, and pulling its image",
+    kinds.Switch: "waiting for the new containers",
+    kinds.Retire: "waiting for the old containers to stop",
+    kinds.Drain: "waiting for the open requests",
+    kinds.HandOver: "waiting for the open requests",
+    kinds.AppCommand: "running a command of the release",
+    kinds.AskGate: "waiting for the gate",
+    kinds.Gate: "waiting for the gate",
 }
 
 
@@ -74,8 +77,7 @@ class DetailedDisplay(PlaybookDisplay):
 
     def waits(self, calls: t.Iterable[Call]) -> None:
         for call in calls:
-            kind = "gate" if call.module.endswith("_gate") else call.arguments.get("state", call.module)
-            work = WORK.get(kind, "waiting")
+            work = WORK.get(type(call), "waiting")
             place = " ".join(filter(None, [call.arguments.get("tier"), call.host]))
             self.say(f"{place or 'the controller'}: still {work}")
 

@@ -22,11 +22,11 @@ from .calls.requests import Calls, Planned, Progress, Together, ask, on, on_host
 from .desired import intent
 from .desired.reconciler import Reconciler
 from .lock.checkout import undeployed
-from .model import Entry, HostStep, Json, Plan, Turn, outside_turns
+from .model import PROBE, Entry, HostStep, Json, Plan, Turn, outside_turns
 from .planning import maintenance, members, objections, release_tests, rollback, singletons
 from .run import aftermath
 from .run.place import Tasks, Work
-from .run.state import DONE, PROBE, UNCLEAR, Run
+from .run.state import DONE, UNCLEAR, Run
 from .run.survey import Survey
 from .steps import calls, hooks, results
 from .steps.calls import Call
@@ -226,7 +226,7 @@ class Engine:
         keeper = lock.keeper or self.keeper
         kept = {"keeper": keeper, "keeper_root": self.root_of(keeper), "lock_hosts": self.lock_roots()}
         named = {"run": lock.run, "started": lock.since, "taken_over": lock.taken_over}
-        self.run.record.rollout = {**named, **kept}
+        self.run.record.rollout, self.run.record.has_lock = {**named, **kept}, True
 
     def lock_roots(self) -> dict[str, str]:
         return {host: self.root_of(host) for host in self.lock_hosts or [self.keeper]}

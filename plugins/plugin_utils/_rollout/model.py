@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import dataclasses
+import enum
 import typing as t
 
 from .._base.values import Values as Values
@@ -22,6 +23,41 @@ CHORE, DRY_RUN, START, MEMBER = "chore", "rehearsal", "start", "member"
 CLUSTER, MIGRATION, MAINTENANCE = "cluster", "migration", "maintenance"
 # It brings members in line with the record of what should run, whatever has become of other turns.
 RESTART = "restart"
+
+
+class Part(enum.StrEnum):
+    """Says what of a tier or of the run an outcome is about. The values only word it, after the tier's name."""
+
+    MEMBERS = ""
+    WHOLE = " as a whole"
+    # The migration that comes before the tier's members.
+    EXPANSION = ", before its members"
+    # The turns of restarts.py.
+    REBUILT, FILLED, RESTARTED, STOPPED = ", rebuild", ", refill", ", restart", ", stop"
+    # These have no tier.
+    HOST, PROBE, RECORD = "the host", "the probe", "the record"
+
+
+class Subject(t.NamedTuple):
+    """Names what an outcome on a host is about."""
+
+    tier: str = ""
+    part: Part = Part.MEMBERS
+
+    def __str__(self) -> str:
+        return self.tier + self.part
+
+    @property
+    def updated(self) -> str:
+        """Returns the tier, if this is a part of its update."""
+        return self.tier if self.part in (Part.MEMBERS, Part.WHOLE, Part.EXPANSION) else ""
+
+    @classmethod
+    def from_json(cls, given: t.Sequence[str]) -> Subject:
+        return cls(given[0], Part(given[1]))
+
+
+HOST, PROBE, RECORD = Subject(part=Part.HOST), Subject(part=Part.PROBE), Subject(part=Part.RECORD)
 
 
 class Ending(t.TypedDict):
@@ -121,6 +157,8 @@ class Staged(t.TypedDict, total=False):
     kept: list[KnownGood]
     running: list[str]
     behind: bool
+    # A rollback leaves it stopped, because it lacks the release.
+    is_left_behind: bool
     release_images: dict[str, list[str]]
     slot: str
     starts_first: bool
@@ -235,8 +273,7 @@ class Turn:
     tier: str
     hosts: t.Sequence[str]
     steps: t.Sequence[Step]
-    # The name under which its outcome is kept.
-    subject: str = ""
+    part: Part = Part.MEMBERS
     way: str = FORWARD
     prefix: str = ""
     members: t.Mapping[str, Target] = dataclasses.field(default_factory=dict)
@@ -260,6 +297,10 @@ class Turn:
     always: t.Sequence[Step] = ()
 
     @property
+    def subject(self) -> Subject:
+        return Subject(self.tier, self.part)
+
+    @property
     def who(self) -> str:
         return f"{self.subject} on {', '.join(self.hosts)}"
 
@@ -273,7 +314,7 @@ class Turn:
         return list(dict.fromkeys(step.tier for step in self.steps if step.tier))
 
     def as_dict(self) -> dict[str, object]:
-        found = dict(vars(self))
+        found = {**vars(self), "part": self.part.value}
         for name in ("steps", "undrain", "withdraw", "always"):
             found[name] = [step.as_dict() for step in found[name]]
         found["members"] = {host: vars(target) for host, target in self.members.items()}
@@ -282,7 +323,7 @@ class Turn:
 
     @classmethod
     def from_dict(cls, given: Values) -> Turn:
-        found = dict(given)
+        found = {**given, "part": Part(given["part"])}
         for name in ("steps", "undrain", "withdraw", "always"):
             found[name] = [kinds.from_dict(step) for step in given[name]]
         found["members"] = {host: Target(**target) for host, target in given["members"].items()}

@@ -71,7 +71,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Site:
     def play(hosts: str, task: dict[str, t.Any]) -> dict[str, t.Any]:
         return {"hosts": hosts, "gather_facts": False, "tasks": [task]}
 
-    outcome = {"novacorrente.platform._rollout_run": {"do": "record", "problem": "It is slow.", "stops": "api"}}
+    outcome = {"novacorrente.platform._rollout_run": {"do": "record", "problem": "It is slow.", "stops": True}}
     escrow = {"ansible.builtin.include_role": role}
     look = {"ansible.builtin.raw": f"ls {site.home}/keeper1/escrow > {site.home}/before"}
     closed, stored = sequence("own"), [play("backup", escrow), play("keeper1", escrow)]

@@ -63,6 +63,6 @@ def test_a_host_that_has_failed_is_not_staged_and_the_plan_refuses(tmp_path):
 def test_a_recovery_does_not_say_that_the_empty_site_is_live(tmp_path, held, is_live):
     task = {"novacorrente.platform._rollout_run": {"do": "live"}}
     # A run in which no member has had a turn says nothing.
-    turn = {"novacorrente.platform._rollout_run": {"do": "record", "problem": "", "stops": "edge"}}
+    turn = {"novacorrente.platform._rollout_run": {"do": "record", "problem": "", "stops": True}}
     _answer, shown = result_of(tmp_path, task, second={**EMPTY, "held": held}, before=[turn])
     assert ("example.org is live" in shown) == is_live

@@ -11,12 +11,12 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.mod
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import timeline
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver import display
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.playbook_display import DetailedDisplay
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.kinds import Gate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.requests import Progress
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import MEMBER, REVERT, HostStep, Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import plan_text
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.calls import Call
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation import notices
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.findings import Finding
 from corrente import builds, summary
@@ -100,7 +100,7 @@ def shown_by(kind, back_to="", staged=None, **of_turn):
     shown.show_status = mock.Mock()
     for step in taken:
         shown.progress(Progress(HostStep(turn, "a", step)))
-        shown.waits([Call("app_gate", {"tier": "web"}, host="a")] if step.step == "canary" else [])
+        shown.waits([Gate("http_gate", {"tier": "web"}, host="a")] if step.step == "canary" else [])
         shown.progress(Progress(HostStep(turn, "a", step), {"notes": ["None failed."] if step.step == "canary" else []}))
     lines = [call.args[0].partition("] ")[2] for call in controller.echo.call_args_list]
     statuses = list(dict.fromkeys(call.args[0] for call in shown.show_status.call_args_list))

@@ -7,7 +7,7 @@ import typing as t
 
 from ..model import Json
 from . import answers
-from .requests import TypedCall
+from .requests import Call, TypedCall
 
 
 class Command(TypedCall):
@@ -16,6 +16,10 @@ class Command(TypedCall):
 
 class BackupCommand(Command):
     answer = answers.ProgramAnswer
+
+
+class Gate(Call):
+    """Asks a gate other than that of applications. Its own options come from a role."""
 
 
 # The driver answers these itself
@@ -129,7 +133,11 @@ class MemberCall(TypedCall):
     root: str
 
 
-class StageRelease(MemberCall, module="release", state="staged"):
+class ReleaseCall(MemberCall, module="release"):
+    """Stages, switches or reports the release of a member."""
+
+
+class StageRelease(ReleaseCall, state="staged"):
     """Stages a release. ``options`` has its images and rendered files, which come from the tier's role."""
 
     answer = answers.ReleaseAnswer
@@ -137,11 +145,11 @@ class StageRelease(MemberCall, module="release", state="staged"):
     restarted_since: float | None = None
 
 
-class ReportRelease(MemberCall, module="release", state="reported"):
+class ReportRelease(ReleaseCall, state="reported"):
     answer = answers.ReleaseAnswer
 
 
-class Switch(MemberCall, module="release"):
+class Switch(ReleaseCall):
     state: str
     release: str
     wait_timeout: float
@@ -150,15 +158,15 @@ class Switch(MemberCall, module="release"):
     restarted_since: float | None = None
 
 
-class Retire(MemberCall, module="release", state="retired"):
+class Retire(ReleaseCall, state="retired"):
     """Stops the old release."""
 
 
-class RemoveMember(MemberCall, module="release", state="removed"):
+class RemoveMember(ReleaseCall, state="removed"):
     """Removes a member's containers and releases. Its data stay."""
 
 
-class RecordAsGood(MemberCall, module="release", state="proven", keep_releases=0):
+class RecordAsGood(ReleaseCall, state="proven", keep_releases=0):
     answer = answers.ReleaseAnswer
     set: str
 
@@ -249,6 +257,13 @@ class Undrain(TypedCall, module="haproxy_server", state="ready"):
     root: str
     servers: t.Sequence[str]
     wait_up: bool = True
+
+
+class HandOver(TypedCall, module="edge_handover"):
+    """Moves the visitors of an edge host to the others."""
+
+    state: t.Literal["expected", "left", "drained"]
+    options: Json
 
 
 class Repair(TypedCall, module="_journal", state="repaired"):

@@ -12,9 +12,9 @@ from ..._base.playbook_options import names_in
 from ..calls.answers import StateAnswer
 from ..calls.kinds import ExchangeState, LockNotes, Say, StateOptions
 from ..calls.requests import Calls, Together, ask
-from ..model import Json
+from ..model import RECORD, Json, Part, Subject
 from ..run import kept_files
-from ..run.state import DONE, LOST, REBUILT, RECORD, Run
+from ..run.state import DONE, LOST, Run
 from ..steps import calls
 from ..steps.context import Settings, corrente, settings_of
 from ..turns.parallel import Turns
@@ -137,7 +137,7 @@ class Reconciler:
     def note_rebuilt(self) -> Calls[t.Sequence[Turns]]:
         draft, outcomes = self.draft(), self.run.outcomes
         for tier, stale in draft.stale.items():
-            stale[:] = [host for host in stale if outcomes.get((tier + REBUILT, host)) != DONE]
+            stale[:] = [host for host in stale if outcomes.get((Subject(tier, Part.REBUILT), host)) != DONE]
         if draft.stale != self.run.desired.stale:
             draft.stale = {tier: stale for tier, stale in draft.stale.items() if stale}
             yield from self.write(draft)

@@ -9,8 +9,8 @@ import typing as t
 from ....module_utils._gate.contract import AFTER, BEFORE
 from ....module_utils._release.model import CHANGED, CURRENT
 from ..._apps.tier import ROLE
-from ..model import MAINTENANCE, Entry, Json, Plan, Turn
-from ..run.state import HOST, Run
+from ..model import MAINTENANCE, Entry, Json, Part, Plan, Turn
+from ..run.state import Run
 from ..steps import steps
 from ..turns.release import as_hook, hook, step
 from ..turns.turns import backups, turn
@@ -78,7 +78,7 @@ def host_turns(run: Run) -> list[Turn]:
             undrain += host_hook(entry, step(steps.Undrain, entry, hurried=True, unchecked=True))
         tiers = run.plan["tiers"]
         unavailable = [entry["name"] for entry in entries if entry["name"] in tiers and tiers[entry["name"]]["unavailable"]]
-        planned = dataclasses.replace(turn(MAINTENANCE, "", [host], host_steps(entries)), subject=HOST)
+        planned = dataclasses.replace(turn(MAINTENANCE, "", [host], host_steps(entries)), part=Part.HOST)
         always = [*backups("resumed", entries), *planned.always]
         found.append(dataclasses.replace(planned, undrain=undrain, unavailable=unavailable, always=always))
     return found

@@ -18,9 +18,9 @@ Reported = t.Mapping[str, t.Mapping[str, Values | None]]
 
 # The state of a member without a result of staging: its host did not answer, or staging has failed there.
 SILENT = "silent"
-# The state of a member that --limit excludes, or whose host is off. OFF is the reason of the latter.
-OUTSIDE, OFF = "outside", "its host is off"
-# The reason of one that a rollback leaves out.
+# The state of a member that --limit excludes, whose host is off, or that a rollback leaves out.
+OUTSIDE = "outside"
+# The reason of the last.
 BEHIND = "it cannot run that release, and is stopped until the next deployment"
 # Roles that a cluster gives up its writes for when their holder goes.
 LEADING = ("primary", "master", "leader")
@@ -84,6 +84,11 @@ class Member:
     capped_cpus: int = 0
     # It is SILENT although its host has answered.
     has_failed: bool = False
+    # It is OUTSIDE because its host is off, or because a rollback leaves it out.
+    is_off: bool = False
+    is_left_behind: bool = False
+    # It leads Neo4j's database `system`.
+    leads_system: bool = False
     # The staged version of its server, and those that it runs or can roll back to.
     version: str = ""
     versions_in_use: tuple[str, ...] = ()
@@ -139,7 +144,7 @@ class Tier:
 
     @property
     def off(self) -> list[str]:
-        return [member.host for member in self.members if (member.state, member.why) == (OUTSIDE, OFF)]
+        return [member.host for member in self.members if member.is_off]
 
     @property
     def together(self) -> bool:
@@ -177,7 +182,7 @@ def within_limit(reported: Reported, left_out: t.Container[str]) -> Reported:
 
 def without_hosts(reported: Reported, off: t.Container[str]) -> Reported:
     """Marks the members on hosts that are off. They stay as they are."""
-    absent = {"state": OUTSIDE, "reasons": [OFF]}
+    absent = {"state": OUTSIDE, "reasons": ["its host is off"], "is_off": True}
     return {tier: {host: absent if host in off else hosts[host] for host in hosts} for tier, hosts in reported.items()}
 
 
@@ -262,17 +267,21 @@ def member_of(tier: str, descriptor: Values, host: str, staged: Values, gates: V
     unhealthy = staged["state"] == DRIFTED and not staged.get("serving")
     running = staged.get("current_version", None if staged["state"] in (NEW, CHANGED) else staged.get("version"))
     in_use = [running, *(each.get("version") for each in staged.get("proven") or ())]
+    led = databases_led(gates, host)
     return Member(
         host,
         str(staged["state"]),
         changes_of(staged),
         other_release=staged["state"] == CHANGED and staged.get("current") != staged.get("release"),
         broken=unhealthy or (not unseen and any(seen.get("error") for seen in facts.values())),
-        leads=tuple(databases_led(gates, host) or roles),
+        leads=tuple([f"leads {name}" for name in led] or roles),
+        leads_system="system" in led,
         holds=descriptor["update"]["holds"] if leader else "",
         votes=all(seen.get("votes", 1) and seen.get("priority", 1) for seen in facts.values()),
         stays=why_no_rollback(descriptor["update"]["downgrade"], staged, facts.get(tier) or {}),
         unfinished=bool(staged.get("unfinished")),
+        is_off=bool(staged.get("is_off")),
+        is_left_behind=bool(staged.get("is_left_behind")),
         only_scales=bool(staged.get("only_scales")),
         capped_cpus=int(staged.get("capped_cpus") or 0),
         version=str(staged.get("version") or ""),
@@ -294,7 +303,7 @@ def why_no_rollback(rule: str, staged: Values, seen: Values) -> str:
 def databases_led(gates: t.Mapping[str, Values], host: str) -> list[str]:
     """Lists the databases that the host leads. Each has its own leader."""
     databases = {name: facts for result in gates.values() for name, facts in ((result.get("observed") or {}).get("databases") or {}).items()}
-    return [f"leads {name}" for name, facts in databases.items() if host in facts["leader"]]
+    return [name for name, facts in databases.items() if host in facts["leader"]]
 
 
 def host_of(reason: Values) -> str:

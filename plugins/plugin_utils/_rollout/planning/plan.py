@@ -18,9 +18,6 @@ from . import plan_text
 from .members import Member, Reported, Tier, tier_of
 from .refusals import refusals, shortage
 
-# What a member leads that is the last of its cluster to go.
-SYSTEM = "leads system"
-
 Zones = t.Mapping[str, str | None]
 
 
@@ -83,7 +80,7 @@ def order(members: t.Sequence[Member], zones: Zones) -> list[Member]:
     """Sorts by cost, then zone by zone, with the zones of leaders last. The leader of Neo4j's `system` is last."""
     late = {zones.get(member.host) for member in members if cost(member) == 4}
     sequence = sorted(dict.fromkeys(zones.get(member.host) for member in members), key=lambda zone: zone in late)
-    return sorted(members, key=lambda each: (cost(each), SYSTEM in each.leads, len(each.leads), sequence.index(zones.get(each.host))))
+    return sorted(members, key=lambda each: (cost(each), each.leads_system, len(each.leads), sequence.index(zones.get(each.host))))
 
 
 def stagger(tier: Tier, tiers: t.Sequence[Tier]) -> int:

@@ -136,7 +136,7 @@ def ending(tiers: t.Sequence[Tier], refused: t.Sequence[str], left: t.Sequence[s
     if not refused and not changes:
         lines.append(f"{NOTHING}: {len(states) - outside} members run what they should.")
     lines += [line for tier in tiers for line in capped_limits(tier)]
-    behind = [f"{tier.name} on {each.host}: {BEHIND}." for tier in tiers for each in tier.members if each.why == BEHIND]
+    behind = [f"{tier.name} on {each.host}: {BEHIND}." for tier in tiers for each in tier.members if each.is_left_behind]
     lines += behind
     off = len(behind) + sum(len(tier.off) for tier in tiers)
     if outside > off:

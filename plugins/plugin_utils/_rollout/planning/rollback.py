@@ -214,7 +214,7 @@ def member_facts(
         fact = wanted_release(entry["update"]["downgrade"], told, "" if stays else release, chosen.name)
         is_waiting = host in desired.stale.get(entry["part_of"], ())
         if tier in desired.apps and ((one and not release) or is_waiting or (told.get("behind") and not one)):
-            fact = {**told, "state": OUTSIDE, "reasons": [BEHIND]}
+            fact = {**told, "state": OUTSIDE, "reasons": [BEHIND], "is_left_behind": True}
         elif one and not release and told.get("current") and one.name != histories(reported, desired)[tier].set:
             younger.append(tier)
             lack = f"it has none of set {chosen.name} or before. Only site.yml can bring it to what the others run"

@@ -15,8 +15,8 @@ from ..calls.kinds import Clock, Say
 from ..calls.requests import Calls
 from ..desired import intent
 from ..desired.reconciler import Reconciler
-from ..model import Plan
-from ..run.state import LOST, RECORD, Run
+from ..model import RECORD, Plan
+from ..run.state import LOST, Run
 from ..steps import steps
 from ..turns import release, turns
 from ..turns.parallel import Turns

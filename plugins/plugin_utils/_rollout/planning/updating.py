@@ -6,8 +6,8 @@ from __future__ import annotations
 import typing as t
 
 from ....module_utils._release.model import RELOAD
-from ..model import Entry, Plan
-from ..run.state import EXPANSION, UNCLEAR, Run
+from ..model import Entry, Part, Plan
+from ..run.state import UNCLEAR, Run
 
 
 class Update(t.TypedDict):
@@ -80,5 +80,5 @@ def refusals(run: Run, plan: Plan, update: Update, accepted: t.Container[str]) -
 
 def has_failed(run: Run) -> bool:
     """Tells whether the run speaks against the image. A lost host, a refused plan or a failed backup does not."""
-    migrations = [outcome for (subject, _host), outcome in run.outcomes.items() if subject.endswith(EXPANSION)]
+    migrations = [outcome for (subject, _host), outcome in run.outcomes.items() if subject.part is Part.EXPANSION]
     return not run.record.unpointed and (run.rolls_back() or UNCLEAR in migrations)

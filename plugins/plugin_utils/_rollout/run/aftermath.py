@@ -10,7 +10,7 @@ from ..._catalog.catalog import Groups
 from ..calls.kinds import Cleanup, LockNotes
 from ..model import Json
 from ..steps.context import Context, settings_of
-from .state import BACK, DONE, FAILED, LOST, Run, tier_of
+from .state import BACK, DONE, FAILED, LOST, Run
 
 
 def images_of(run: Run, tiers: t.Container[str]) -> dict[str, list[str]]:
@@ -25,7 +25,7 @@ def images_of(run: Run, tiers: t.Container[str]) -> dict[str, list[str]]:
 
 def changed_images(run: Run) -> dict[str, list[str]]:
     """Returns the images of the tiers whose turn has come."""
-    return images_of(run, {tier_of(subject) for subject, _host in run.outcomes})
+    return images_of(run, {subject.updated for subject, _host in run.outcomes})
 
 
 def intention(run: Run) -> Json:
@@ -43,7 +43,7 @@ def releases(run: Run) -> dict[str, dict[str, str]]:
     found = {}
     for tier, images in changed_images(run).items():
         planned = run.plan["tiers"][tier]
-        ends = {end for (name, _host), end in run.outcomes.items() if tier_of(name) == tier}
+        ends = {end for (subject, _host), end in run.outcomes.items() if subject.updated == tier}
         if images and run.catalog[tier]["kind"] == "application" and (planned["new"] or planned["roll"]):
             outcome = "rolled_back" if BACK in ends else "succeeded" if ends == {DONE} else "failed"
             found[tier] = {"image": images[0], "outcome": outcome}

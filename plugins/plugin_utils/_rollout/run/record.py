@@ -16,23 +16,25 @@ from ....module_utils._desired.model import Desired, Host, as_json
 from ..._backup.sharing import Group
 from ..._base.inventory import run_directory
 from ..._host.fingerprints import Unchanged
-from ..model import Ending
+from ..model import Ending, Subject
 from .place import Place
 
 # The fields that an event replaces.
 REPLACED = ("relatives", "orders")
-# The fields whose keys are pairs.
-PAIRED = ("begun", "outcomes", "gates", "logs", "kept")
+# The fields whose keys are pairs with a host.
+BY_SUBJECT, BY_TIER = ("begun", "outcomes"), ("gates", "logs", "kept")
 
 
 @dataclasses.dataclass
 class Record:
     # The variable `rollout`, with the plan once there is one.
     rollout: dict[str, t.Any] = dataclasses.field(default_factory=dict)
+    # Whether the run has taken the platform's lock. A dry run that goes on without it counts.
+    has_lock: bool = False
     # By subject and host: when a turn began that has not ended.
-    begun: dict[tuple[str, str], float] = dataclasses.field(default_factory=dict)
+    begun: dict[tuple[Subject, str], float] = dataclasses.field(default_factory=dict)
     # By subject and host.
-    outcomes: dict[tuple[str, str], str] = dataclasses.field(default_factory=dict)
+    outcomes: dict[tuple[Subject, str], str] = dataclasses.field(default_factory=dict)
     # The last answer of each gate that was called without a task file, by tier and host.
     gates: dict[tuple[str, str], dict[str, t.Any]] = dataclasses.field(default_factory=dict)
     # By tier and host, the last lines that a member has logged before its first failure.
@@ -113,11 +115,11 @@ class Record:
             self.logs.setdefault((tier, host), lines)
         if "begins" in event:
             subject, began = event["begins"]
-            self.begun[subject, host] = began
+            self.begun[Subject.from_json(subject), host] = began
         if "ends" in event:
-            self.begun.pop((event["ends"], host), None)
-        for subject, outcome in event.get("outcomes", {}).items():
-            self.outcomes[subject, host] = outcome
+            self.begun.pop((Subject.from_json(event["ends"]), host), None)
+        for subject, outcome in event.get("outcomes", ()):
+            self.outcomes[Subject.from_json(subject), host] = outcome
         for tier, answer in event.get("gates", {}).items():
             self.gates[tier, host] = answer
         for name in ("problems", "notes", "times", "silent", "pointed", "unpointed", "migrated"):
@@ -127,15 +129,17 @@ class Record:
         found = {**vars(self), "unchanged": vars(self.unchanged), "place": self.place.as_dict()}
         found.update(desired=self.desired.as_dict(), written=self.written.as_dict())
         found["observed"] = {host: as_json(seen) for host, seen in self.observed.items()}
-        return {**found, **{name: list(getattr(self, name).items()) for name in PAIRED}}
+        return {**found, **{name: list(getattr(self, name).items()) for name in (*BY_SUBJECT, *BY_TIER)}}
 
     @classmethod
     def from_dict(cls, given: t.Mapping[str, t.Any]) -> Record:
         found = {**given, "unchanged": Unchanged(**given["unchanged"]), "place": Place.from_dict(given["place"])}
         found.update(desired=Desired.of(given["desired"]), written=Desired.of(given["written"]))
         found["observed"] = {host: Host.of(seen) for host, seen in given["observed"].items()}
-        for name in PAIRED:
+        for name in BY_TIER:
             found[name] = {tuple(pair): value for pair, value in given[name]}
+        for name in BY_SUBJECT:
+            found[name] = {(Subject.from_json(subject), host): value for (subject, host), value in given[name]}
         return cls(**found)
 
 

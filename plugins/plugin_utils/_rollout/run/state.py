@@ -11,7 +11,7 @@ from ....module_utils._desired.model import Desired
 from ..._catalog.catalog import Catalog, Groups, managed_hosts, rolled
 from ..._catalog.probes import is_new
 from ..calls.answers import ProbeAnswer
-from ..model import Ending, Entry, Json, Outcome, Plan, Rollout, Staged, Tiers, Values
+from ..model import HOST, PROBE, RECORD, Ending, Entry, Json, Outcome, Part, Plan, Rollout, Staged, Subject, Tiers, Values
 from ..planning.members import OUTSIDE, SILENT
 from .record import Record
 
@@ -22,13 +22,6 @@ FAILED: t.Final = "failed"
 # A host cannot be reached. A gate cannot tell, or the member could not go yet. These two roll nothing back.
 LOST: t.Final = "lost"
 UNCLEAR: t.Final = "unclear"
-# Outcomes are kept by subject: a tier for its member on the host, a tier with this ending for its cluster, or one of the names below.
-WHOLE = " as a whole"
-HOST, PROBE, RECORD = "the host", "the probe", "the record"
-# Ends the subject of the migration that comes before a tier's members.
-EXPANSION = ", before its members"
-# End the subjects of the turns in restarts.py.
-REBUILT, FILLED, RESTARTED, STOPPED = ", rebuild", ", refill", ", restart", ", stop"
 
 
 class Verdict(t.TypedDict):
@@ -36,10 +29,6 @@ class Verdict(t.TypedDict):
     good: bool
     causes: list[str]
     changes: list[str]
-
-
-def tier_of(subject: str) -> str:
-    return subject.removesuffix(WHOLE).removesuffix(EXPANSION)
 
 
 def selected(catalog: Catalog, name: str = "") -> Catalog:
@@ -93,13 +82,13 @@ class Run:
         return self.record.desired
 
     @property
-    def outcomes(self) -> dict[tuple[str, str], Outcome]:
+    def outcomes(self) -> dict[tuple[Subject, str], Outcome]:
         """Returns the outcomes by subject and host. A turn that was begun and never ended has lost its host."""
-        ended = t.cast("dict[tuple[str, str], Outcome]", self.record.outcomes)
+        ended = t.cast("dict[tuple[Subject, str], Outcome]", self.record.outcomes)
         return {**ended, **dict.fromkeys(self.abandoned, LOST)}
 
     @property
-    def abandoned(self) -> list[tuple[str, str]]:
+    def abandoned(self) -> list[tuple[Subject, str]]:
         return list(self.record.begun)
 
     def silent(self) -> set[str]:
@@ -139,8 +128,7 @@ class Run:
 
     @property
     def has_lock(self) -> bool:
-        """Tells whether the run has taken the platform's lock. A dry run that goes on without it counts."""
-        return "run" in self.record.rollout
+        return self.record.has_lock
 
     def is_limited(self, tier: str) -> bool:
         """Tells whether members of the tier stay as they are, because of --limit or because their host is off."""
@@ -149,7 +137,7 @@ class Run:
     def ends(self, tier: str = "") -> set[Outcome]:
         """Returns the outcomes that count for a tier, or all of them."""
         alone = tier and (self.apart or tier in self.restaged)
-        own = (tier, tier + WHOLE, tier + EXPANSION, PROBE, RECORD)
+        own = {subject for subject, _host in self.outcomes if subject.updated == tier} | {PROBE, RECORD}
         return {outcome for (subject, _host), outcome in self.outcomes.items() if not alone or subject in own}
 
     @property
@@ -158,7 +146,7 @@ class Run:
 
     def held_up(self) -> list[str]:
         """Returns the edge, if only new applications have failed and its other changes depend on no other tier."""
-        failed = {tier_of(subject) for (subject, _host), outcome in self.outcomes.items() if outcome != DONE}
+        failed = {subject.updated for (subject, _host), outcome in self.outcomes.items() if outcome != DONE}
         if self.apart or self.dry or not failed or not failed <= set(self.new_applications):
             return []
         found = []
@@ -194,25 +182,26 @@ class Run:
     def lacks_migration(self, tier: str) -> bool:
         """Tells whether the migration of a relative has failed. This one has come first only if `order` says so."""
         failed = {subject for (subject, _host), outcome in self.outcomes.items() if outcome == UNCLEAR}
-        return any(name + EXPANSION in failed for name in self.relatives(tier))
+        return any(Subject(name, Part.EXPANSION) in failed for name in self.relatives(tier))
 
     def problems(self) -> list[str]:
         """Returns everything that makes the run fail."""
         told = [*self.added("rollout_problems"), *self.record.problems]
-        lost = [f"{name.removesuffix(EXPANSION)}: {host} cannot be reached any more." for name, host in self.abandoned]
+        named = [(each.tier if each.part is Part.EXPANSION else each, host) for each, host in self.abandoned]
+        lost = [f"{name}: {host} cannot be reached any more." for name, host in named]
         return list(dict.fromkeys([*told, *lost, *self.plan["refused"], *self.plan["left"], *self.not_applied()]))
 
     def not_applied(self) -> list[str]:
         """Returns the planned changes whose turn never came, since the run had stopped."""
         if self.apart or self.dry or not self.ends() - {DONE}:
             return []
-        found, begun = [], {tier_of(subject) for subject, _host in self.outcomes}
+        found, begun = [], {subject for subject, _host in self.outcomes}
         for tier, planned in self.plan["tiers"].items():
             hosts = [*planned["new"], *planned["roll"]]
             if tier in self.restaged:
                 unrouted = ", ".join(name for name in self.new_applications if self.catalog[name]["routes"])
                 found += [f"Not applied: the routes of {unrouted}. A new application gets its routes in a run that succeeds."] if unrouted else []
-            elif hosts and tier not in begun and HOST not in begun:
+            elif hosts and HOST not in begun and all(subject.updated != tier for subject in begun):
                 changes = "; ".join(dict.fromkeys(planned["members"][host]["why"] or planned["members"][host]["state"] for host in hosts))
                 found.append(f"Not applied: {tier} on {', '.join(hosts)}. {self.why_left(tier)}\n{changes}")
         return found
@@ -236,7 +225,8 @@ class Run:
 
     def passed(self, host: str) -> list[str]:
         """Returns the tiers whose release on a host becomes the last known good one, also if a host was lost later."""
-        good = {subject.removesuffix(WHOLE) for (subject, _host), outcome in self.outcomes.items() if subject.endswith(WHOLE) and outcome == DONE}
+        done = [subject for (subject, _host), outcome in self.outcomes.items() if outcome == DONE]
+        good = {subject.tier for subject in done if subject.part is Part.WHOLE}
         younger = self.listed(host, "rollout_younger")
         kept = [tier for tier in self.plan["tiers"] if not self.rolls_back(tier if tier in self.restaged else "")]
         kept = [tier for tier in kept if not self.lacks_migration(tier)]
@@ -244,7 +234,7 @@ class Run:
 
     def has_passed(self, tier: str) -> bool:
         """Tells whether a tier's members have passed their final gate, or have needed no turn."""
-        if any(tier_of(subject) == tier for subject, _host in self.outcomes):
+        if any(subject.updated == tier for subject, _host in self.outcomes):
             return any(tier in self.passed(host) for host in self.answering(tier))
         planned = self.plan["tiers"][tier]
         return not (planned["new"] or planned["roll"] or self.stopped(tier))

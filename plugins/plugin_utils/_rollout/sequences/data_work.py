@@ -23,9 +23,9 @@ from ..calls.requests import Calls, Together, ask, on
 from ..desired import intent, operations
 from ..desired.reconciler import Reconciler
 from ..engine import Engine, Phase
-from ..model import Json, Turn
+from ..model import Json, Part, Subject, Turn
 from ..planning import rollback
-from ..run.state import DONE, RESTARTED, Run
+from ..run.state import DONE, Run
 from ..steps import calls
 from ..steps.calls import Call
 from ..turns import restarts
@@ -167,7 +167,7 @@ class DataWork:
         """The members keep the releases of the sets that they have recorded."""
         self.run.record.rollout["back_sets"] = operation.sets
         for name in operation.sets if operation.kind == ROLLBACK else ():
-            if self.run.outcomes.get((name + RESTARTED, host)) == DONE:
+            if self.run.outcomes.get((Subject(name, Part.RESTARTED), host)) == DONE:
                 answer = Answer((yield on(host, calls.record_as_good(self.run, name, self.engine.root_of(host)))))
                 if answer.is_error:
                     self.engine.warnings.append(f"{name} on {host} was not recorded as good: {answer.message}")

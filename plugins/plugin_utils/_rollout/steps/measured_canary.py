@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from ....module_utils._gate.contract import AFTER, FAIL, PASS, UNKNOWN
 from ..calls.answers import GateAnswer
-from ..calls.kinds import Clock, Say
-from ..calls.requests import CONTROLLER, Asks, Call, ask
+from ..calls.kinds import Clock, Gate, Say
+from ..calls.requests import CONTROLLER, Asks, ask
 from ..model import HostStep, Result
 from .context import Context, settings_of
 
@@ -63,7 +63,7 @@ def watch(at: HostStep, context: Context) -> Asks[Result]:
         common["ca_file"] = f"{settings['platform_pki_dir']}/ca.crt"
 
     def compare(**options: object) -> Asks[GateAnswer]:
-        return GateAnswer((yield Call("prometheus_gate", {**common, **options}, host=CONTROLLER, secret=True)))
+        return GateAnswer((yield Gate("prometheus_gate", {**common, **options}, host=CONTROLLER, secret=True)))
 
     # Caches that are cold at the start have three scrapes to get warm.
     timing = {"min_watch_time": max(0, seconds - 1), "healthy_deadline": seconds + 2 * scrape}

@@ -89,7 +89,7 @@ def events(at: HostStep, result: Json, record: Record, now: float) -> dict[str, 
         case steps.End():
             begun = record.begun.get((turn.subject, at.host), now)
             found.update(ends=turn.subject, problems=step.problems, times=outcome.timed(turn, begun, now))
-            found["outcomes"] = {turn.subject: step.outcome} if step.outcome else {}
+            found["outcomes"] = [(turn.subject, step.outcome)] if step.outcome else []
         case steps.RecoveryPoint() if result.get("has_point"):
             found["pointed"] = record.sharing[step.tier]["apps"]
         case steps.RecoveryPoint() if result.get("lacks_point"):

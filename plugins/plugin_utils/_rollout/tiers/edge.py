@@ -10,7 +10,7 @@ from ....module_utils._gate.contract import AFTER, BEFORE, FINAL, PASS, PREFLIGH
 from ....module_utils._release.model import NEW
 from ..._catalog.probes import is_new
 from ..calls.answers import GateAnswer
-from ..calls.kinds import Command, Repair
+from ..calls.kinds import Command, HandOver, Repair
 from ..calls.requests import Call, ask
 from ..model import Json, Result
 from ..steps import steps
@@ -75,7 +75,7 @@ def gate(member: Member) -> Calls:
     result: Result = {}
     # No member has to be spared for a reload.
     if not (step.reloads and step.phase == BEFORE):
-        result = yield from member.make(member.call("http_gate", options))
+        result = yield from member.make(member.gate("http_gate", options))
     if result.get("failed") or isinstance(step, steps.Canary):
         return result
     if step.phase == BEFORE:
@@ -91,7 +91,7 @@ def through_member(member: Member, options: Json, path: str) -> Call:
     """Asks an application's path through the member. It may answer with any document."""
     arguments = {name: value for name, value in options.items() if name not in ("through", "through_address")}
     own = [each for each in t.cast(list[Json], options["members"]) if each["name"] == member.host]
-    return member.call("http_gate", {**arguments, "members": own, "path": path, "dependencies_key": ""})
+    return member.gate("http_gate", {**arguments, "members": own, "path": path, "dependencies_key": ""})
 
 
 def find_passing(member: Member, options: Json) -> Calls:
@@ -124,28 +124,30 @@ def drain(member: Member) -> Calls:
     return (yield from hand_over(member)) if held.lost or held.output.strip() else {}
 
 
-def leaving(member: Member) -> Json:
-    """Returns the options of edge_handover for the requests that are open."""
-    return {
+def leaving(member: Member, state: t.Literal["left", "drained"], **more: object) -> Call:
+    """Returns the call that waits for the requests that are open."""
+    options = {
         "virtual_address": member.value("platform_vip"),
         "leaving": member.value("__edge_keepalive_seconds") + 3,
         "timeout": member.value("edge_stop_grace_seconds"),
         "root": member.root,
     }
+    return HandOver(state=state, options={**options, **more}, dry=member.at.step.dry, secret=True)
 
 
 def hand_over(member: Member) -> Calls:
     """Hands the address over. The others pass open connections on to this host for as long as it may take to stop."""
     seconds = member.value("__edge_keepalive_seconds") + int(member.value("edge_stop_grace_seconds")) * 2 + 30
-    expected = {"state": "expected", "virtual_address": member.value("platform_vip"), "timeout": seconds}
+    expected = {"virtual_address": member.value("platform_vip"), "timeout": seconds}
     expected["holder"] = member.value("__platform_ip")
     prepared = []
     for host, address in zip(others(member), member.context.addresses(others(member)), strict=True):
-        prepared.append(member.call("edge_handover", {**expected, "address": address}, host))
+        options = {**expected, "address": address}
+        prepared.append(HandOver(state="expected", options=options, host=host, dry=member.at.step.dry, secret=True))
     result = yield from member.make(*prepared)
     if result.get("failed"):
         return result
-    left = yield from member.make(member.call("edge_handover", {**leaving(member), "state": "left"}))
+    left = yield from member.make(leaving(member, "left"))
     return {**left, "silent": [*result["silent"], *left["silent"]], "said": [*result["said"], *left["said"]]}
 
 
@@ -153,9 +155,8 @@ def leave_load_balancer(member: Member) -> Calls:
     """Fails the load balancer's health check."""
     addresses = [member.value("__platform_ip"), *member.context.addresses(others(member))]
     own, *other = [f"http://{address}:{member.value('__edge_health_port')}/ready" for address in addresses]
-    arguments = {**leaving(member), "state": "drained", "health_url": own, "other_health_urls": other}
-    arguments["noticed_after"] = member.value("edge_load_balancer_seconds")
-    return member.make(member.call("edge_handover", arguments))
+    seconds = member.value("edge_load_balancer_seconds")
+    return member.make(leaving(member, "drained", health_url=own, other_health_urls=other, noticed_after=seconds))
 
 
 def undrain(member: Member) -> Calls:

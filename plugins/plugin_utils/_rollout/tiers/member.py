@@ -7,6 +7,7 @@ import dataclasses
 import typing as t
 
 from ....module_utils._gate.contract import BEFORE
+from ..calls import kinds
 from ..calls.requests import CONTROLLER, Asks, Call
 from ..model import HostStep, Json, Result
 from ..steps import calls, results, steps
@@ -47,6 +48,10 @@ class Member:
         """Returns a call whose arguments may have secrets."""
         return Call(module, arguments, host=host, dry=self.at.step.dry, secret=True)
 
+    def gate(self, module: str, arguments: Json, host: str = "") -> Call:
+        """Returns the call of a gate, whose arguments may have secrets."""
+        return kinds.Gate(module, arguments, host=host, dry=self.at.step.dry, secret=True)
+
     def make(self, *made: Call) -> Calls:
         return results.perform(self.at, made)
 
@@ -66,7 +71,7 @@ def gate(module: str, on_controller: bool = False) -> Hook:
     """Returns a hook that asks a gate. Some clients of databases are installed only on the controller."""
 
     def ask(member: Member) -> Calls:
-        return member.make(member.call(module, gate_options(member), CONTROLLER if on_controller else ""))
+        return member.make(member.gate(module, gate_options(member), CONTROLLER if on_controller else ""))
 
     return ask
 

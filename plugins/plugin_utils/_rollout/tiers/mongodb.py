@@ -7,7 +7,7 @@ from .member import Calls, Hook, Member, configure, gate_options
 
 def gate(member: Member) -> Calls:
     arguments = {**gate_options(member), "changed_before": list(member.at.turn.seen)}
-    return member.make(member.call("mongodb_gate", arguments))
+    return member.make(member.gate("mongodb_gate", arguments))
 
 
 def drain(member: Member) -> Calls:

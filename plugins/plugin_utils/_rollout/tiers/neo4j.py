@@ -15,7 +15,7 @@ def gate(member: Member) -> Calls:
     planned = member.context.run.plan["tiers"]
     if is_new(planned.get("mongodb", {})) or is_new(planned.get("applier", {})):
         options.pop("outbox", None)
-    return member.make(member.call("neo4j_gate", options, CONTROLLER))
+    return member.make(member.gate("neo4j_gate", options, CONTROLLER))
 
 
 def unconfigured(run: Run, tier: str) -> list[str]:

@@ -101,7 +101,7 @@ def with_points(run: Run, planned: t.Iterable[Turns]) -> list[Turns]:
             # In the migration's own turn, only its check of the lock comes between the two.
             is_joined = is_expansion(turn)
             if point and not is_joined:
-                found.append([Turn(CHORE, turn.tier, turn.hosts[:1], [*point, LOCK], subject=turn.tier)])
+                found.append([Turn(CHORE, turn.tier, turn.hosts[:1], [*point, LOCK])])
             kept.append(dataclasses.replace(turn, steps=[*point, *turn.steps]) if is_joined else turn)
         found.append(kept)
     return found

@@ -8,15 +8,15 @@ import typing as t
 from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import RESTORE, App, Member, Operation, ReleaseSet
 from ....module_utils._gate.contract import AFTER, FINAL
-from ..model import OLDER, RESTART, Entry, Turn
-from ..run.state import DONE, FILLED, REBUILT, RESTARTED, STOPPED, Run
+from ..model import OLDER, RESTART, Entry, Part, Subject, Turn
+from ..run.state import DONE, Run
 from ..steps import steps
 from ..steps.steps import Step
 from . import release
 
 
-def turn(tier: str, ending: str, hosts: t.Iterable[str], taken: list[Step], always: t.Sequence[Step] = ()) -> Turn:
-    return Turn(RESTART, tier, list(hosts), [steps.Lock(), *taken], subject=tier + ending, always=always)
+def turn(tier: str, part: Part, hosts: t.Iterable[str], taken: list[Step], always: t.Sequence[Step] = ()) -> Turn:
+    return Turn(RESTART, tier, list(hosts), [steps.Lock(), *taken], part=part, always=always)
 
 
 def member_of(run: Run, name: str, host: str) -> Member:
@@ -38,7 +38,7 @@ def rebuilds(run: Run, tiers: t.Iterable[str]) -> list[Turn]:
     for tier in tiers:
         hosts = [host for host in run.desired.stale.get(tier, ()) if host in run.record.observed]
         if tier in run.catalog and (hosts := [host for host in run.catalog[tier]["hosts"] if host in hosts]):
-            found.append(turn(tier, REBUILT, hosts, release.hook(steps.Restored, run.catalog[tier])))
+            found.append(turn(tier, Part.REBUILT, hosts, release.hook(steps.Restored, run.catalog[tier])))
     return found
 
 
@@ -52,9 +52,9 @@ def refills(run: Run) -> list[Turn]:
     """Returns the turns that wait until the emptied members have their data again."""
     found = []
     for tier, entry in run.catalog.items():
-        hosts = [host for host in entry["hosts"] if run.outcomes.get((tier + REBUILT, host)) == DONE]
+        hosts = [host for host in entry["hosts"] if run.outcomes.get((Subject(tier, Part.REBUILT), host)) == DONE]
         if hosts and (taken := release.hook(steps.Refilled, entry)):
-            found.append(turn(tier, FILLED, hosts, taken))
+            found.append(turn(tier, Part.FILLED, hosts, taken))
     return found
 
 
@@ -96,7 +96,7 @@ def on_hosts(entry: Entry, operation: Operation, hosts: t.Sequence[str]) -> list
     name, found = entry["name"], []
     if operation.replaced and operation.kind == RESTORE and "after_restore" in entry["hooks"] and hosts:
         # As a step that always follows, its failure is reported and keeps nothing stopped.
-        found.append(turn(name, RESTARTED, hosts[:1], [], always=[release.step(steps.AfterRestore, entry)]))
+        found.append(turn(name, Part.RESTARTED, hosts[:1], [], always=[release.step(steps.AfterRestore, entry)]))
     is_serving = name not in operation.apps
     # A job has only its timer, and remembers nothing.
     restarts = operation.replaced and steps.Restored.name in entry["hooks"]
@@ -105,14 +105,14 @@ def on_hosts(entry: Entry, operation: Operation, hosts: t.Sequence[str]) -> list
     # A killed rollout may have left containers in the other slot.
     taken = [switch, *gate, release.retire(entry)]
     groups = [[host] for host in hosts] if is_serving else [hosts]
-    return found + [turn(name, RESTARTED, together, taken) for together in groups if together]
+    return found + [turn(name, Part.RESTARTED, together, taken) for together in groups if together]
 
 
 def in_cluster(entry: Entry, operation: Operation, host: str) -> list[Turn]:
     taken = release.hook(steps.Restored, entry)
     if entry["name"] in operation.sets:
         taken = [release.switch(entry, OLDER), *release.hook(steps.Gate, entry, phase=FINAL)]
-    return [turn(entry["name"], RESTARTED, [host], taken)]
+    return [turn(entry["name"], Part.RESTARTED, [host], taken)]
 
 
 # Stopping
@@ -133,7 +133,8 @@ def stops(run: Run) -> list[Turn]:
         undrain = release.hook(steps.Undrain, entry, hurried=True, unchecked=True)
         for host in lacking:
             # As steps that always follow, so that a failed drain keeps no withdrawn release running.
-            found.append(turn(tier, STOPPED, [host], [], always=[*drain, release.step(steps.Stop, entry), *undrain]))
+            always = [*drain, release.step(steps.Stop, entry), *undrain]
+            found.append(turn(tier, Part.STOPPED, [host], [], always=always))
     return found
 
 

@@ -11,10 +11,29 @@ from ....module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ..._apps.tier import PAGES, ROLE
 from ..._catalog.probes import is_new
 from ..desired.adoption import images_of
-from ..model import BACK, CHORE, CLUSTER, DRY_RUN, FORWARD, MEMBER, MIGRATION, OLDER, RESTART, REVERT, START, Entry, PlannedTier, Staged, Target, Turn
+from ..model import (
+    BACK,
+    CHORE,
+    CLUSTER,
+    DRY_RUN,
+    FORWARD,
+    MEMBER,
+    MIGRATION,
+    OLDER,
+    RESTART,
+    REVERT,
+    START,
+    Entry,
+    Part,
+    PlannedTier,
+    Staged,
+    Subject,
+    Target,
+    Turn,
+)
 from ..planning.members import OUTSIDE, Reported, observer_of
 from ..run.place import needs_tasks
-from ..run.state import DONE, EXPANSION, FAILED, UNCLEAR, WHOLE, Run
+from ..run.state import DONE, FAILED, UNCLEAR, Run
 from ..steps import steps
 from ..steps.steps import Step
 from . import migrations, parallel, points, release
@@ -25,7 +44,7 @@ Members = t.Mapping[str, Staged]
 
 def turn(kind: str, tier: str, hosts: t.Iterable[str], taken: t.Sequence[Step], way: str = FORWARD) -> Turn:
     ends = [dataclasses.replace(step, state="expired") for step in taken if isinstance(step, steps.Silence)]
-    return Turn(kind, tier, list(hosts), taken, subject=tier, way=way, always=ends)
+    return Turn(kind, tier, list(hosts), taken, way=way, always=ends)
 
 
 def chore(tier: str, host: str, taken: t.Sequence[Step], way: str = FORWARD) -> list[Turn]:
@@ -175,7 +194,7 @@ def change_turns(run: Run, tier: str) -> list[Turn]:
     changing = points.migrating_members(run, tier)
     if changing and (expand := migration(run, entry, "expand", vital=True)):
         notices = after_migration(run, entry)
-        found.append(Turn(CHORE, tier, changing[:1], [points.LOCK, *expand], subject=tier + EXPANSION, always=notices))
+        found.append(Turn(CHORE, tier, changing[:1], [points.LOCK, *expand], part=Part.EXPANSION, always=notices))
     if new:
         # They start together, as a new cluster needs it. Nothing runs there that could be taken down.
         taken = [steps.Lock(), release.switch(entry, way)]
@@ -199,7 +218,7 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     # A dry run cannot ask a cluster that does not run yet.
     configures = configures and not (run.dry and staged[0]["state"] == NEW)
     configure = hook(steps.Configure, entry, vital=True) if configures else []
-    whole = Turn(CLUSTER, tier, answering[:1], configure, subject=tier + WHOLE, peers=run.present(tier), proves=changed)
+    whole = Turn(CLUSTER, tier, answering[:1], configure, part=Part.WHOLE, peers=run.present(tier), proves=changed)
     if not changed:
         return [whole] if configure else []
     # Members that have each started beside a running one have just passed their own gates, and form no cluster.
@@ -335,7 +354,7 @@ def to_roll_back(run: Run, tier: str) -> dict[str, Staged]:
         if (app := run.desired.apps.get(tier)) and app.current:
             # A member that lacks the set is stopped afterwards.
             before = app.current.releases.get(host)
-        if run.outcomes.get((tier, host), earlier) == DONE and before and before != staged["release"]:
+        if run.outcomes.get((Subject(tier), host), earlier) == DONE and before and before != staged["release"]:
             found[host] = {**staged, "state": CHANGED, "release": before}
     return found
 
@@ -345,22 +364,23 @@ def backward(run: Run) -> list[Turn]:
     found: list[Turn] = []
     for tier in reversed([] if run.dry else list(run.plan["tiers"])):
         entry, planned = run.catalog[tier], run.plan["tiers"][tier]
-        ends = {subject: end for (subject, _host), end in run.outcomes.items() if subject in (tier, tier + WHOLE)}
-        if ends.get(tier + WHOLE) in (FAILED, UNCLEAR):
+        own = Subject(tier), Subject(tier, Part.WHOLE)
+        ends = {subject.part: end for (subject, _host), end in run.outcomes.items() if subject in own}
+        if ends.get(Part.WHOLE) in (FAILED, UNCLEAR):
             # Any member may be the cause.
             found.append(turn(CHORE, tier, run.answering(tier), [release.step(steps.Diagnose, entry)], way=BACK))
         going = {}
         for host, staged in to_roll_back(run, tier).items() if run.rolls_back(tier) else ():
             if why := planned["members"][host]["stays"]:
                 says = f"{tier} on {host} keeps its release: {why}"
-                found.append(Turn(CHORE, tier, [host], [], subject=tier, way=BACK, says=says))
+                found.append(Turn(CHORE, tier, [host], [], way=BACK, says=says))
             else:
                 going[host] = staged
         if going:
             # The members serve a release that is known to be bad, so no backup is worth waiting for.
             found += chore(tier, next(iter(going)), backups("held", [entry], hurried=True), BACK)
             found += member_turns(run, tier, going, BACK, planned["at_once"])
-        if going or (planned["roll"] and ends and tier + WHOLE not in ends):
+        if going or (planned["roll"] and ends and Part.WHOLE not in ends):
             found += chore(tier, [*going, *planned["roll"]][0], backups("resumed", [entry]), BACK)
     return found
 

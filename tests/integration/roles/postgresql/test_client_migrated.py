@@ -48,7 +48,7 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
         migration = release.hook(steps.Migrate, catalog[name], migrate="expand")
         notices = turns.after_migration(Run(catalog, {}, Record()), catalog[name])
         # As a rollback, it is taken although the other one has failed.
-        planned = model.Turn(model.CHORE, name, ["app1"], migration, subject=name, way=model.BACK, always=notices)
+        planned = model.Turn(model.CHORE, name, ["app1"], migration, way=model.BACK, always=notices)
         role = {"name": "novacorrente.platform.rollout", "tasks_from": "turn.yml", "rolespec_validate": False}
         tasks.append({"ansible.builtin.include_role": role, "vars": {"rollout_planned": together_as_json([planned])}})
     files = {

@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout imp
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import DONE, WHOLE, Run
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import DONE, Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import outcome, release, turns
 
 CHANGED = {"state": "changed", "release": "new", "current": "old", "proven": [{"release": "old"}], "starts_first": True}
@@ -58,7 +58,8 @@ def test_a_relative_that_came_first_by_its_order_is_rolled_back_if_the_migration
     run = run_of({"order": 1})
     migration = next(turn for (turn,) in turns.forward(run) if turn.kind == model.CHORE)
     failed = release.after_failure(migration, "a", outcome.Failure({"msg": "no"})).outcome
-    done = {subject: DONE for name in ("blog", "worker") for subject in (name, name + WHOLE)}
-    run.record.apply("a", {"outcomes": {**done, migration.subject: failed}})
+    parts = model.Part.MEMBERS, model.Part.WHOLE
+    done = [(model.Subject(name, part), DONE) for name in ("blog", "worker") for part in parts]
+    run.record.apply("a", {"outcomes": [*done, (migration.subject, failed)]})
     assert [(turn.tier, turn.members["a"].release) for turn in turns.backward(run)] == [("worker", "old")]
     assert run.passed("a") == ["blog"]

@@ -10,6 +10,7 @@ from simulation import Platform, catalog_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import Unchanged
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.scheduler import Branch, advance
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.engine import Engine
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Subject
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import UNCLEAR
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.survey import Survey
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences.set_up import SetUp
@@ -35,7 +36,7 @@ class Case(Platform):
         self.variables.update(given)
         same = [host for host in ALL if host not in changed]
         self.run.record.unchanged = Unchanged(same, services=not changed and not services_due)
-        self.run.record.outcomes.update({("web", "a"): UNCLEAR} if has_failed else {})
+        self.run.record.outcomes.update({(Subject("web"), "a"): UNCLEAR} if has_failed else {})
         self.engine, self.calls, self.tasks = Engine(self, self.tiers, self.hosts, "a"), [], []
 
     def flag(self, name, default=False):

@@ -10,11 +10,11 @@ from role_tiers import SOURCES
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Turn
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import PROBE, Part, Subject, Turn
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import maintenance, members, rollback
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import PROBE, Run, selected
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, selected
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps as kinds
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import outcome, release, turns
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns.outcome import Failure
@@ -74,7 +74,10 @@ def member_turns(run):
 
 
 def ended(**subjects):
-    return {"outcomes": {name.replace("_whole", " as a whole"): value for name, value in subjects.items()}}
+    def subject(name):
+        return Subject(name.removesuffix("_whole"), Part.WHOLE if name.endswith("_whole") else Part.MEMBERS)
+
+    return {"outcomes": [(subject(name), value) for name, value in subjects.items()]}
 
 
 STOPS_FIRST = "lock, silence made, gate before, drain, switch active, gate after"
@@ -290,11 +293,11 @@ def test_a_loop_fails_by_its_items():
 @pytest.mark.parametrize(
     ("apart", "facts", "stops"),
     [
-        (True, {"outcomes": {PROBE: "unclear"}}, True),
+        (True, {"outcomes": [(PROBE, "unclear")]}, True),
         (True, ended(mongodb_whole="failed"), True),
         (True, ended(edge="failed", mongodb="done", mongodb2="failed"), False),
         (False, ended(edge="failed"), True),
-        (False, {"begins": ["edge", 0]}, True),
+        (False, {"begins": [Subject("edge"), 0]}, True),
         # A service that could not be provided is reported at the end.
         (False, {"rollout_problems": ["exporter on a: no package"]}, False),
     ],
@@ -349,7 +352,7 @@ def test_backups_resume_after_a_rollout_that_stopped():
         ({}, "s1", {"noticed": ["API: slower"]}, "rolled_back", "API: slower"),
         ({}, "s1", {"exceeded": ["3 failed"]}, "failed", "3 failed"),
         ({**ended(redis="back"), "rollout_problems": ["slow\nfrom a log"]}, "", {}, "rolled_back", "slow"),
-        ({"begins": ["redis as a whole", 0]}, "", {}, "failed", "redis as a whole: a cannot be reached any more."),
+        ({"begins": [Subject("redis", Part.WHOLE), 0]}, "", {}, "failed", "redis as a whole: a cannot be reached any more."),
     ],
 )
 def test_what_people_are_notified_of(facts, back_to, report, event, text):
