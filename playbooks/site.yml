@@ -29,4 +29,4 @@
 # plugins/plugin_utils/_rollout/sequences/deployment.py has the sequence.
 - name: Deploy
   import_playbook: internal/deploy.yml
-  vars: {rollout_hosts: "{{ lookup('novacorrente.platform.state', 'complete') }}"}
+  vars: {rollout_hosts: "{{ lookup('novacorrente.platform._state', 'complete') }}"}

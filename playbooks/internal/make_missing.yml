@@ -3,7 +3,7 @@
 # With platform_make_missing: creates the secrets that the inventory lacks, and builds and locks its images.
 # A play has hosts only if there is work for it. The plays after it read the files that it has written.
 - name: Find what the inventory lacks
-  hosts: "{{ lookup('novacorrente.platform._hosts', 'none') }},{{ lookup('novacorrente.platform.state', 'missing') }}"
+  hosts: "{{ lookup('novacorrente.platform._hosts', 'none') }},{{ lookup('novacorrente.platform._state', 'missing') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
@@ -14,7 +14,7 @@
       run_once: true
 
 - name: Create the missing secrets
-  hosts: "{{ lookup('novacorrente.platform.state', 'missing secrets') }}"
+  hosts: "{{ lookup('novacorrente.platform._state', 'missing secrets') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]
@@ -50,7 +50,7 @@
   tags: [always]
   vars:
     rollout_sequence: validation
-    rollout_hosts: "{{ lookup('novacorrente.platform.state', 'missing images') }}"
+    rollout_hosts: "{{ lookup('novacorrente.platform._state', 'missing images') }}"
     __validate_before_images: true
     __validate_deploys: true
 
@@ -58,4 +58,4 @@
   import_playbook: ../images.yml
   tags: [always]
   vars:
-    __images_hosts: "{{ lookup('novacorrente.platform.state', 'missing images') }}"
+    __images_hosts: "{{ lookup('novacorrente.platform._state', 'missing images') }}"

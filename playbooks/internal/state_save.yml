@@ -1,7 +1,7 @@
 ---
 # SPDX-License-Identifier: GPL-3.0-or-later
 - name: Save the CA on the hosts
-  hosts: "{{ lookup('novacorrente.platform.state', 'kept') }}"
+  hosts: "{{ lookup('novacorrente.platform._state', 'kept') }}"
   gather_facts: false
   any_errors_fatal: true
   tags: [always]

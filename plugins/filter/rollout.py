@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.pla
 
 
 def rollout_members(tiers: t.Any, groups: t.Any, hostvars: t.Any, acts_on: t.Any = None) -> dict[str, t.Any]:
-    catalog = tiers if isinstance(tiers, t.Mapping) else {tier: {"hosts": groups.get(tier) or (), "prefix": tier} for tier in tiers}
+    catalog = {tier: {"hosts": groups.get(tier) or (), "prefix": tier} for tier in tiers}
     return collected(catalog, hostvars, acts_on)
 
 
@@ -28,9 +28,8 @@ def rollout_plan(
     policy: str = "strict",
     dry: bool = False,
     apart: bool = False,
-    catalog: t.Any = None,
 ) -> t.Mapping[str, t.Any]:
-    descriptors = catalog or {source.name: complete(source.descriptor) for source in own_sources()}
+    descriptors = {source.name: complete(source.descriptor) for source in own_sources()}
     try:
         return plan(descriptors, members, gates, zones or {}, leaders or {}, policy or "strict", dry, apart)
     except ValueError as exc:

@@ -13,10 +13,9 @@ DOCUMENTATION:
   positional: groups, hostvars, acts_on
   options:
     _input:
-      description:
-        - Names of tiers, in the order of the rollout. One without hosts is left out.
-        - Or the descriptors of tiers by name. Applications need this form, as their groups have other names.
-      type: raw
+      description: Names of tiers, in the order of the rollout. One without hosts is left out.
+      type: list
+      elements: str
       required: true
     groups:
       description: The magic variable C(groups).

@@ -51,10 +51,6 @@ DOCUMENTATION:
       description: Whether a tier that is refused is left as it is and the others go on, as for a renewal of certificates. Otherwise nothing is changed then.
       type: bool
       default: false
-    catalog:
-      description: The descriptors of the tiers by name. By default the descriptors of the collection's own tiers are used.
-      type: dict
-      version_added: 0.3.0
   seealso:
     - plugin: novacorrente.platform.rollout_members
       plugin_type: filter

@@ -19,9 +19,6 @@ class LookupModule(LookupBase):
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[t.Any]:
         applications, service = Applications(variables or {}, self._templar), kwargs.get("service", "")
 
-        def database(name: str) -> dict[str, t.Any]:
-            return databases.target_of(applications, name, service, databases.WITH_DUMPS)
-
         def account(name: str) -> dict[str, str]:
             fields = applications.fields(name, service, applications.read(name, spec.SHAPING)["uses"][service])
             return {key: fields[key] for key in ("username", "password")}
@@ -37,7 +34,6 @@ class LookupModule(LookupBase):
             "client_certificate": lambda name: client_certificate.with_key(applications.seeds()[0], name),
             "probe_session": applications.probe_session,
             "account": account,
-            "database": database,
-            "database_login": lambda name: databases.login_of(applications, name, database(name)["service"]),
+            "database": lambda name: databases.target_of(applications, name, service, databases.WITH_DUMPS),
         }
         return [readers[kwargs.get("part", "settings")](str(name)) for name in terms]

@@ -48,13 +48,8 @@ class Questions(Inputs):
         """What the engine has handed to Ansible, as playbooks/internal/tasks/work.yml reads it."""
         tasks = [work for work in self.run.record.place.handed if isinstance(work, Tasks)]
         found: list[Values] = [{"name": each.name, "hosts": each.hosts, **each.options} for each in tasks]
-        return found or [{"name": "turns", "hosts": self.managed, "turns": self.ask_handed()}]
-
-    def ask_handed(self) -> list[Values]:
-        return [by_ansible.together_as_json(work) for work in self.run.record.place.handed if isinstance(work, list)]
-
-    def ask_is_first(self) -> bool:
-        return not (self.run.dry or self.run.apart) and self.deployed.survey().is_first
+        taken = [by_ansible.together_as_json(work) for work in self.run.record.place.handed if isinstance(work, list)]
+        return found or [{"name": "turns", "hosts": self.managed, "turns": taken}]
 
     def is_due(self) -> bool:
         planned = self.raw["rollout_planned"]["turns"].values()
@@ -77,20 +72,11 @@ class Questions(Inputs):
     def ask_old_slot(self) -> str:
         return calls.old_slot(self.at, self.run)
 
-    def ask_seen(self) -> list[str]:
-        return list(self.at.turn.seen)
-
     def ask_is_measured(self) -> bool:
         return measured_canary.is_measured(self.at.step.tier, self)
 
     def ask_succeeded(self) -> bool:
         return self.run.succeeded()
-
-    def ask_clusters(self) -> list[str]:
-        return self.deployed.cluster_names()
-
-    def ask_problems(self) -> list[str]:
-        return self.run.problems()
 
     def ask_cause(self) -> str:
         """In a rescue, why the task has failed."""
@@ -125,5 +111,5 @@ class LookupModule(LookupBase):
         given = with_hostvars(variables, self._loader) if variables and "groups" in variables else variables or {}
         ask = getattr(Questions(given, self._templar), f"ask_{terms[0]}", None) if len(terms) == 1 else None
         if ask is None:
-            raise AnsibleLookupError(f"rollout: the question is {terms!r}; accepted is one question, such as succeeded or problems.")
+            raise AnsibleLookupError(f"rollout: the question is {terms!r}; accepted is one question, such as succeeded.")
         return [ask(**kwargs)]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, Nova Corrente platform team
 # GNU General Public License v3.0+ (see COPYING or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Answers which members stop.yml, rebuild.yml and remove_host.yml take down. It contacts no host."""
+"""Answers which members stop.yml, remove.yml and remove_host.yml take down. It contacts no host."""
 
 from __future__ import annotations
 
@@ -13,7 +13,6 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import Inventory, catalog_of, sources_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._backup.inventory import Stores
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.values import plain
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import unplaced
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.typed import words
@@ -27,10 +26,7 @@ class LookupModule(LookupBase):
         match terms:
             case ["stop"]:
                 return [teardown.stop(catalog, tiers)]
-            case ["rebuild"]:
-                backups = Stores(given, self._templar).backups
-                return [teardown.rebuild(catalog, backups, tiers)]
             case ["removal"]:
                 known = unplaced(sources_of(Inventory(given, self._templar)))
                 return [teardown.removal(known, catalog, given["groups"], given["inventory_hostname"], tiers)]
-        raise AnsibleLookupError(f"teardown: the terms are {terms!r}; accepted is one of stop, rebuild, removal.")
+        raise AnsibleLookupError(f"teardown: the terms are {terms!r}; accepted is one of stop, removal.")

@@ -35,6 +35,15 @@ known = sequences.phases_of
 sequences.phases_of = lambda name, site, engine: ({phases}) if name == "own" else known(name, site, engine)
 {more}
 """
+LOOKUP = """
+from ansible.plugins.lookup import LookupBase
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.inputs import Inputs
+
+class LookupModule(LookupBase):
+    def run(self, terms, variables):
+        inputs = Inputs(variables, self._templar)
+        return [{answer}]
+"""
 
 
 def sequence(name: str, **variables: t.Any) -> dict[str, t.Any]:
@@ -46,6 +55,11 @@ def sequence(name: str, **variables: t.Any) -> dict[str, t.Any]:
 def own_sequence(phases: str, more: str = "") -> dict[str, str]:
     """The files that define the sequence "own". `phases` is an expression as in _driver/sequences.py."""
     return {"callback_plugins/own_sequence.py": PHASES.format(phases=phases, more=more)}
+
+
+def own_lookup(answer: str) -> dict[str, str]:
+    """The files that define the lookup "own". `answer` is an expression of `inputs`, which the engine reads."""
+    return {"lookup_plugins/own.py": LOOKUP.format(answer=answer)}
 
 
 def write_files(home: pathlib.Path, files: t.Mapping[str, t.Any]) -> None:

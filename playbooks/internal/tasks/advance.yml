@@ -10,7 +10,7 @@
   ansible.builtin.set_fact:
     validate_checked: "{{ __validated.checked }}"
     validate_asked: "{{ __validated.asked[inventory_hostname] | default({}) }}"
-  vars: {__validated: "{{ lookup('novacorrente.platform.state', 'validated') }}"}
+  vars: {__validated: "{{ lookup('novacorrente.platform._state', 'validated') }}"}
   when: rollout.has_findings
 
 - name: Do what the engine has handed over

@@ -5,6 +5,6 @@
   ansible.builtin.set_stats:
     data:
       platform_report: >-
-        {{ job_report | default({}) | combine({'files': lookup('novacorrente.platform.state', 'job reports')}) }}
+        {{ job_report | default({}) | combine({'files': lookup('novacorrente.platform._state', 'job reports')}) }}
   run_once: true
   when: lookup('ansible.builtin.env', 'AWX_PRIVATE_DATA_DIR') | length > 0

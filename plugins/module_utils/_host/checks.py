@@ -32,8 +32,15 @@ MINIMUM_PYTHON = (3, 9)
 
 
 def finding(code: str, message: str, variable: str, value: str, accepted: str, fix: str, level: str = ERROR) -> Finding:
-    found = {"code": code, "level": level, "message": message, "variable": variable, "value": value, "accepted": accepted}
-    return {**found, "fix": fix}
+    return {
+        "code": code,
+        "level": level,
+        "message": message,
+        "variable": variable,
+        "value": value,
+        "accepted": accepted,
+        "fix": fix,
+    }
 
 
 def check_os(release: t.Mapping[str, str], supported: t.Sequence[t.Mapping[str, str]]) -> list[Finding]:

@@ -143,13 +143,3 @@ def stopping(catalog: Catalog, host: str, names: t.Container[str]) -> str:
 def unmarking(names: t.Iterable[str]) -> str:
     """site.yml then starts these, and ends their maintenance page."""
     return shlex.join(["rm", "-f", *(f"{HELD}/{name}" for name in names)])
-
-
-def marks_of(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> list[str]:
-    files = [shlex.quote(f"{HELD}/{name}") for name in names]
-    return files + [page for name in names for page in page_of(catalog, host, root, name)]
-
-
-def opening(catalog: Catalog, host: str, root: str, names: t.Sequence[str]) -> str:
-    files = marks_of(catalog, host, root, names)
-    return f"rm -f {' '.join(files)}" if files else ""

@@ -23,7 +23,7 @@ from .._catalog.sources import COLLECTION, ROLES, own_sources, role_variables, s
 from .action import DEFAULTS
 
 COLLECT_AFTER = 100000
-OWN_LOOKUPS = ("_app", "app_accounts", "_backups", "_catalog", "_rollout", "hosts", "state")
+OWN_LOOKUPS = ("_app", "app_accounts", "_backups", "_catalog", "_rollout", "hosts", "state", "_state")
 BUILTIN_LOOKUPS = ("config", "env", "file", "first_found", "items", "template", "varnames", "vars")
 
 

@@ -55,12 +55,8 @@ def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
             return SetUp(engine).phases()
         case "services":
             return [SetUp(engine).provide_services]
-        case "staging":
-            return [engine.stage, *engine.planning()]
         case "restarts":
             return [engine.recall_restarts, engine.ask_hooks, *engine.deciding()]
-        case "rolling":
-            return engine.rolling()
         case "maintenance":
             return engine.maintaining()
         case "closing":

@@ -191,8 +191,8 @@ __backup_escrow: >-
   {%- set found.secrets = dict(found.secrets, **{name: hostvars[host][name]}) -%}
   {%- endfor -%}
   {%- endfor -%}
-  {{ lookup('novacorrente.platform.state', 'archives') | combine({'secrets': found.secrets}) | to_json(sort_keys=true) }}
-__backup_inventory: "{{ lookup('novacorrente.platform.state', 'inventory') }}"
+  {{ lookup('novacorrente.platform._state', 'archives') | combine({'secrets': found.secrets}) | to_json(sort_keys=true) }}
+__backup_inventory: "{{ lookup('novacorrente.platform._state', 'inventory') }}"
 __backup_vault: "{{ __backup_inventory }}/group_vars/all/vault.yml"
 
 __backup_later_packages:

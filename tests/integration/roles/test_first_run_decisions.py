@@ -4,7 +4,7 @@
 import json
 
 import pytest
-from plays import HERE, own_sequence, run_playbook, write_files
+from plays import HERE, own_lookup, own_sequence, run_playbook, write_files
 
 EMPTY = {"tiers": [], "apps": {}, "held": []}
 APPS = {"web": {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}}
@@ -46,7 +46,8 @@ def result_of(folder, task, *options, second=EMPTY, before=()):
     ids=["empty hosts", "a database runs", "an application runs", "only the empty host"],
 )
 def test_a_run_is_the_first_if_no_host_has_a_member(tmp_path, second, options, is_first):
-    task = {"ansible.builtin.debug": {"msg": "{{ lookup('novacorrente.platform._rollout', 'is_first') }}"}}
+    write_files(tmp_path, own_lookup("inputs.deployed.survey().is_first"))
+    task = {"ansible.builtin.debug": {"msg": "{{ lookup('own') }}"}}
     assert result_of(tmp_path, task, *options, second=second)[0]["msg"] is is_first
 
 

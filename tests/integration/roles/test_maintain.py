@@ -8,7 +8,7 @@ import pathlib
 import re
 
 import yaml
-from plays import HERE, NOWHERE, REPOSITORY, run_playbook, write_files
+from plays import HERE, NOWHERE, REPOSITORY, own_lookup, run_playbook, write_files
 
 MODULE = """#!/usr/bin/python3
 # WANT_JSON
@@ -49,14 +49,15 @@ def test_where_a_host_cannot_tell_what_it_waits_for_nothing_is_begun_and_the_run
     advance = {"do": "advance", "sequence": "maintenance", "invocation": {}}
     conduct = {"novacorrente.platform._rollout_run": advance, "run_once": True}
     maintain = {"hosts": "all", "gather_facts": False, "vars": see["vars"], "tasks": [conduct]}
-    told = {"msg": "<{{ lookup(asked, 'problems') | sort }}> {{ lookup(asked, 'handed') | length }} turns"}
-    end = {"hosts": "all", "gather_facts": False, "vars": {"asked": "novacorrente.platform._rollout"}, "tasks": [{"ansible.builtin.debug": told}]}
+    told = {"msg": "<{{ lookup('own').problems | sort }}> {{ lookup('own').handed }} turns"}
+    end = {"hosts": "all", "gather_facts": False, "tasks": [{"ansible.builtin.debug": told}]}
     hosts = {"data1": HERE, "data2": NOWHERE, "data3": {**HERE, "host_due": {"due": {"reboot": ["a new kernel"]}}}}
     files = {
         "library/called.py": '#!/usr/bin/python3\n# WANT_JSON\nprint(\'{"failed": true, "msg": "apt-get update ended with 100"}\')\n',
         "hosts.json": {"all": {"vars": {"rollout": {"run": "r", "plan": plan}}, "hosts": hosts}},
         "vars/mongodb_kernel.yml": (REPOSITORY / "playbooks/vars/mongodb_kernel.yml").read_text(encoding="utf-8"),
         "play.json": [{**see, "hosts": "data1,data2"}, put, maintain, end],
+        **own_lookup("dict(problems=inputs.run.problems(), handed=len(inputs.run.record.place.handed))"),
     }
     write_files(tmp_path, files)
     code, shown = run_playbook(tmp_path, tmp_path / "play.json")

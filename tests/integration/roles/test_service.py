@@ -8,7 +8,7 @@ import pathlib
 import typing as t
 
 import pytest
-from plays import HERE, REPOSITORY, run_playbook, write_files
+from plays import HERE, REPOSITORY, own_lookup, run_playbook, write_files
 
 
 @pytest.mark.parametrize("measured", [True, False])
@@ -20,7 +20,7 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
         groups["prometheus"] = groups["ops"]
     told = {"ansible.builtin.copy": {"content": "", "dest": f"{tmp_path}/{{{{ tier }}}} on {{{{ inventory_hostname }}}}"}}
     refused = {"ansible.builtin.fail": {"msg": "no package"}, "when": "inventory_hostname == 'app2'"}
-    recorded = "{{ lookup('novacorrente.platform._rollout', 'problems') | to_json }}"
+    recorded = "{{ lookup('own') | to_json }}"
     problems = {
         "ansible.builtin.copy": {
             "content": recorded,
@@ -34,6 +34,7 @@ def test_an_exporter_that_cannot_be_had_is_told_of_and_costs_no_host(tmp_path: p
     files = {
         "hosts.json": {"all": {"vars": HERE, "children": groups}},
         "play.json": plays,
+        **own_lookup("inputs.run.problems()"),
         "internal/begin.yml": [{"import_playbook": str(REPOSITORY / "playbooks/internal/begin.yml")}],
         "prometheus.yml": (REPOSITORY / "playbooks/prometheus.yml").read_text(encoding="utf-8"),
         "internal/provide.yml": (REPOSITORY / "playbooks/internal/provide.yml").read_text(encoding="utf-8"),

@@ -27,6 +27,14 @@ release = "old" if given.get("state") == "reverted" else given.get("release")
 print(json.dumps({"verdict": "pass", "margin": 1, "msg": "slow", "failed": given.get("fails", False), "release": release, "slot": "b", "begun": 17}))
 """
 STUCK = {"ansible.builtin.fail": {"msg": "no engine"}, "when": "inventory_hostname == 'two'"}
+# Two parts of a rollout as sequences, so that the hosts need no lock and no set-up.
+PARTS = """
+known = phases_of
+
+def phases_of(name, site, engine):
+    parts = {"staging": [engine.stage, *engine.planning()], "rolling": engine.rolling()}
+    return parts.get(name) or known(name, site, engine)
+"""
 MAINTAIN = [STUCK, {"ansible.builtin.set_fact": {"host_maintained": {"time": 23}, "host_reboot": {"rebooted": True}}}]
 NO_ENGINE = "The step `Undrain` has failed with exit status 7:\nno engine"
 PLAIN_ACTION = "from ansible.plugins.action.normal import ActionModule\n"
@@ -57,6 +65,8 @@ def collection_with_stand_ins(folder):
     hook = copy / "roles/rollout/tasks/hook.yml"
     hook.write_text(hook.read_text().replace("group/novacorrente.platform.gates", "gate"))
     write_files(copy, {"plugins/modules/_engine.py": diagnostics, "roles/host/tasks/maintain.yml": MAINTAIN})
+    with (copy / "plugins/plugin_utils/_driver/sequences.py").open("a") as sequences:
+        sequences.write(PARTS)
     return folder
 
 

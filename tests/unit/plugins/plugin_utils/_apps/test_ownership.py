@@ -240,12 +240,11 @@ def test_a_public_bucket_has_the_maintenance_page_and_its_server_runs_on():
     assert holds.users(catalog, ["postgresql"], "", wanted(apps)) == ["web"]
 
 
-def test_the_marks_of_a_hold_are_made_and_removed_on_an_empty_host(tmp_path, monkeypatch):
+def test_the_marks_of_a_hold_are_made_on_an_empty_host(tmp_path, monkeypatch):
     monkeypatch.setattr(holds, "HELD", f"{tmp_path}/held")
     given = (catalog_of({"web": WEB, "worker": WORKER}), "a", f"{tmp_path}/the root", ["web", "worker"])
-    for command, files in ((holds.closing, ["held-web", "web", "worker"]), (holds.opening, [])):
-        subprocess.run(["sh", "-c", command(*given)], check=True)
-        assert sorted(path.name for path in tmp_path.rglob("*") if path.is_file()) == files
+    subprocess.run(["sh", "-c", holds.closing(*given)], check=True)
+    assert sorted(path.name for path in tmp_path.rglob("*") if path.is_file()) == ["held-web", "web", "worker"]
 
 
 def watched(before, after, new=(), held=(), stranded=(), **options):

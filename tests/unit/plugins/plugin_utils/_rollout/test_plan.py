@@ -40,8 +40,8 @@ def replica_set(margin=1, reasons=(), elections=1, **members):
 
 
 def plan_of(tier, hosts, result=None, **more):
-    more = {"catalog": WITH_API, **more} if tier == "api" else more
-    found = rollout_plan({tier: hosts}, {} if result is None else {tier: result}, more.pop("zones", ZONES), **more)
+    given = {tier: hosts}, {} if result is None else {tier: result}, more.pop("zones", ZONES), more.pop("leaders", {})
+    found = plan(WITH_API, *given, **more) if tier == "api" else rollout_plan(*given, **more)
     return found, found["tiers"][tier]
 
 
@@ -98,7 +98,7 @@ def test_the_primary_goes_last_and_the_reasons_are_told():
     [("api", staged(), True, True), ("api", staged(), False, False)] + [("api", staged("drifted"), True, False), ("neo4j", staged(), True, False)],
 )
 def test_a_dry_run_says_that_migrations_were_not_checked(tier, member, dry, told):
-    found = rollout_plan({tier: {"app1": member}}, {tier: gate()}, dry=dry, catalog=WITH_API)
+    found = plan(WITH_API, {tier: {"app1": member}}, {tier: gate()}, {}, {}, dry=dry)
     assert ("not checked: migrations" in found["text"]) == told
 
 

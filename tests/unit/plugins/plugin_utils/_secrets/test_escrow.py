@@ -12,7 +12,7 @@ import pytest
 from ansible.errors import AnsibleLookupError
 from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.lookup.state import archives
+from ansible_collections.novacorrente.platform.plugins.lookup._state import archives
 
 
 def modes(archive):
