@@ -8,12 +8,11 @@ import pathlib
 import typing as t
 
 DISPATCHER = "_engine"
-FOLDER = pathlib.Path(__file__).resolve().parents[2] / "module_utils" / "_functions"
-FUNCTIONS = frozenset(file.stem for file in FOLDER.glob("[a-z]*.py"))
+MODULES = pathlib.Path(__file__).resolve().parents[2] / "modules"
 
 
 def addressed(name: str, arguments: t.Mapping[str, t.Any]) -> tuple[str, dict[str, t.Any]]:
     """Returns the module and its arguments for a call to a module, or to one of the dispatcher's functions."""
-    if name in FUNCTIONS:
-        return DISPATCHER, {"function": name, "arguments": json.dumps(arguments)}
-    return name, dict(arguments)
+    if (MODULES / f"{name}.py").exists():
+        return name, dict(arguments)
+    return DISPATCHER, {"function": name, "arguments": json.dumps(arguments)}
