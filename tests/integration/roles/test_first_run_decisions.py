@@ -4,7 +4,7 @@
 import json
 
 import pytest
-from plays import HERE, own_sequence, run_playbook, write_files
+from plays import HERE, own_lookup, own_sequence, run_playbook, write_files
 
 EMPTY = {"tiers": [], "apps": {}, "held": []}
 APPS = {"web": {"image": "example.org/web:1", "hosts": "app", "port": 80, "routes": ["/"]}}
@@ -46,7 +46,8 @@ def result_of(folder, task, *options, second=EMPTY, before=()):
     ids=["empty hosts", "a database runs", "an application runs", "only the empty host"],
 )
 def test_a_run_is_the_first_if_no_host_has_a_member(tmp_path, second, options, is_first):
-    task = {"ansible.builtin.debug": {"msg": "{{ lookup('novacorrente.platform._rollout', 'is_first') }}"}}
+    write_files(tmp_path, own_lookup("inputs.deployed.survey().is_first"))
+    task = {"ansible.builtin.debug": {"msg": "{{ lookup('own') }}"}}
     assert result_of(tmp_path, task, *options, second=second)[0]["msg"] is is_first
 
 
@@ -63,6 +64,6 @@ def test_a_host_that_has_failed_is_not_staged_and_the_plan_refuses(tmp_path):
 def test_a_recovery_does_not_say_that_the_empty_site_is_live(tmp_path, held, is_live):
     task = {"novacorrente.platform._rollout_run": {"do": "live"}}
     # A run in which no member has had a turn says nothing.
-    turn = {"novacorrente.platform._rollout_run": {"do": "record", "problem": "", "stops": "edge"}}
+    turn = {"novacorrente.platform._rollout_run": {"do": "record", "problem": "", "stops": True}}
     _answer, shown = result_of(tmp_path, task, second={**EMPTY, "held": held}, before=[turn])
     assert ("example.org is live" in shown) == is_live
