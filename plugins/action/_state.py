@@ -111,8 +111,7 @@ class ActionModule(ActionBase):
         return {"answered": self._ask() is not None}
 
     def _load(self) -> Result:
-        dry = self._task.check_mode or self._variables.get("rollout_sequence") != "deployment"
-        if refusal := project.refusal(run.recall("formats") or {}, self._variables, self._templar, dry):
+        if refusal := project.refusal(run.recall("formats") or {}, self._variables, self._templar):
             return {"failed": True, "msg": refusal}
         for warning in self._exchange().load(run.recall("answers") or {}):
             self._display.warning(warning)

@@ -7,6 +7,7 @@ import copy
 import subprocess
 import typing as t
 
+from ...plugins.module_utils._base.addresses import listens
 from ..backup import jobs
 from ..backup_base.containers import wait
 from ..backup_base.resources import demand_memory
@@ -14,7 +15,6 @@ from ..backup_base.settings import Failure, Settings, demand_space, write
 from ..minio import backup as minio
 from ..minio import s3
 from ..neo4j import backup as neo4j
-from ..neo4j.enterprise import listens
 from ..redis import backup as redis
 from ..volumes.client import PARTIAL
 from ..volumes.sets import entries_of
@@ -67,7 +67,7 @@ def serve_graph(source: Source, _store: Store) -> Served:
     else:
         source.notes.append("The graph is empty, because it has no backup of its own.")
         address = neo4j.start(place.own, config["image"], place.home / neo4j.HOME)
-        wait("the empty Neo4j has started", lambda: listens(f"{address}:7687"), neo4j.PATIENCE)
+        wait("the empty Neo4j has started", lambda: listens(address, 7687, 5), neo4j.PATIENCE)
     return Served(Way(place.outer, address, 7687, tls=True))
 
 

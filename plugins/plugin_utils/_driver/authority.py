@@ -43,7 +43,7 @@ def load(site: Site, validates: bool, asks: bool) -> Answer:
     said = site.on_hosts(hosts, lambda host, session: session.command(commands[host]))
     answers = {host: copies.read_in(answer.get("stdout", "")) for host, answer in said.items()}
     formats = {host: stored_format.printed_in(answer.get("stdout", "")) for host, answer in said.items()}
-    if project.refusal(formats, site.context().raw, site.context().templar, dry=True):
+    if project.refusal(formats, site.context().raw, site.context().templar):
         return {"refused": True}
     run.note("answers", answers)
     try:

@@ -12,10 +12,8 @@ from .._catalog.catalog import Catalog, Groups
 
 @dataclasses.dataclass(frozen=True)
 class Project:
-    """``stated`` has by host the inventory's variables, as templates. A ``dry`` run writes nothing."""
+    """``stated`` has by host the inventory's variables, as templates."""
 
-    directory: str
     groups: Groups
     catalog: Catalog
     stated: t.Mapping[str, Values]
-    dry: bool

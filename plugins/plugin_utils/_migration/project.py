@@ -21,7 +21,7 @@ def begins_migration(formats: t.Collection[int]) -> bool:
     return stored_format.NEW < max(formats, default=stored_format.NEW) < stored_format.FORMAT
 
 
-def refusal(formats: t.Mapping[str, int], variables: Values, templar: t.Any, dry: bool) -> str:
+def refusal(formats: t.Mapping[str, int], variables: Values, templar: t.Any) -> str:
     """Returns why the run must stop, or nothing. ``formats`` has the hosts that have answered."""
     for host, found in formats.items():
         if newer := stored_format.refusal(host, found):
@@ -31,13 +31,13 @@ def refusal(formats: t.Mapping[str, int], variables: Values, templar: t.Any, dry
     groups, hostvars = variables["groups"], variables["hostvars"]
     stated = {host: hostvars.raw_get(host) for host in groups["all"]}
     catalog, _wrong = survey(Inventory(variables, templar))
-    project = Project(str(variables["inventory_dir"]), groups, catalog, stated, dry)
+    project = Project(groups, catalog, stated)
     return next(filter(None, (check(project) for check in CHECKS)), "")
 
 
 def migrate(formats: t.Mapping[str, int], variables: Values, templar: t.Any, dry: bool) -> dict[str, t.Any]:
     """Marks the project, unless there is a `refusal`. Returns a task's result."""
-    if text := refusal(formats, variables, templar, dry):
+    if text := refusal(formats, variables, templar):
         return {"failed": True, "msg": text}
     directory = str(variables.get("inventory_dir") or "")
     try:

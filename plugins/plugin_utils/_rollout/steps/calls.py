@@ -171,7 +171,6 @@ def question(at: HostStep, context: Context) -> Question:
         found["not_before"] = at.switched["begun"]
     if step.since == "reboot" and (rebooted := at.earlier.get(steps.Work.name, {}).get("rebooted")):
         found["not_before"] = rebooted
-    # The variable is 0 if the inventory states its own waits.
     shorter = by_evidence(step, run, settings) if settings.get("platform_canary_requests") else {}
     return {**found, **timing(step, settings), **shorter}
 

@@ -29,11 +29,11 @@ STATE, OUTAGES, LIGHT = "platform_state_hosts: []", "rollout_accept_outages: []"
 def old_project(groups, settings, **of_hosts):
     groups = {**groups, "all": sorted({host for hosts in groups.values() for host in hosts})}
     stated = {host: {**changed(INIT, settings), **of_hosts.get(host, {})} for host in groups["all"]}
-    return Project("", groups, build(own_sources(), groups), stated, True)
+    return Project(groups, build(own_sources(), groups), stated)
 
 
 def refusal(path, formats):
-    return project.refusal(formats, *System(path).on("node1"), dry=True)
+    return project.refusal(formats, *System(path).on("node1"))
 
 
 @pytest.mark.parametrize(
@@ -75,7 +75,7 @@ def test_the_users_own_servers_get_no_postgresql(switch):
 @pytest.mark.parametrize("hosts", ["", "thirteen-hosts.yml"])
 def test_prod_needs_no_edit(tmp_path, hosts):
     system = System(copy_with_answers(tmp_path, hosts=hosts))
-    assert project.refusal({"any": 6}, *system.on(system.groups["all"][0]), dry=True) == ""
+    assert project.refusal({"any": 6}, *system.on(system.groups["all"][0])) == ""
 
 
 def test_only_a_platform_that_is_not_migrated_is_asked_and_the_printed_lines_go_on(tmp_path):
