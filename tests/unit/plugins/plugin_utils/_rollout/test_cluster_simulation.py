@@ -106,7 +106,7 @@ def test_a_gate_on_the_controller_that_gives_no_answer_has_not_passed():
 def test_the_gate_of_neo4j_reads_no_outbox_that_nobody_follows_yet(monkeypatch, new, reads_outbox):
     platform = ClusterPlatform("neo4j", cluster_simulation.catalog_of("neo4j"), "new")
     platform.run.record.rollout["plan"] = {"tiers": {new: {"new": ["a"], "members": {"a": {}}}}}
-    monkeypatch.setattr(neo4j, "gate_options", lambda _member, _module: {"outbox": {"uri": "mongodb://a"}})
+    monkeypatch.setattr(neo4j, "gate_options", lambda _member: {"outbox": {"uri": "mongodb://a"}})
     at = outside_turns(steps.Gate(tier="neo4j", phase=AFTER), "a")
     call = next(neo4j.gate(Member(at, platform.context("a"))))
     assert (call.host, "outbox" in call.arguments) == (CONTROLLER, reads_outbox)
