@@ -23,6 +23,8 @@ CLOSED: dict[str, t.Any] = {"ansible_connection": "ssh", "ansible_host": "127.0.
 # For an inventory of a few lines, which has no CA to keep on its hosts, and no SSH server for a tunnel.
 BARE: dict[str, t.Any] = {"platform_state_hosts": [], "platform_ssh_tunnel": False}
 HERE, NOWHERE = {**LOCAL, **BARE}, {**CLOSED, **BARE}
+# The file of a host whose members a test writes by hand. Without it, the host has an earlier format.
+MARKED = {"journal/format.json": {"format": 7}}
 PASSWORD = "a password of thirty characters"
 
 # Ansible's main process imports each callback beside a playbook, and its workers inherit what that has changed.

@@ -73,6 +73,7 @@ def test_a_job_has_the_order_of_the_project_s_hosts_and_its_tunnel_has_the_job_s
     hosts = {name: {"ansible_host": f"127.0.0.{number}"} for number, name in enumerate("bca", 1)}
     groups = {"web": {"hosts": dict.fromkeys("cab")}, "data": {"hosts": dict.fromkeys("ac")}}
     inventory = {"all": {"hosts": hosts, "children": {**groups, "both": {"children": dict.fromkeys(groups)}}}}
+    inventory["all"]["vars"] = {"platform_state_hosts": []}
     tunnel = "{{ (lookup('file', lookup('novacorrente.platform._hosts', 'tunnel')) | from_json).hosts[0].ssh }}"
     seen = {"copy": {"content": {"groups": "{{ groups | dict2items }}", "ssh": tunnel}, "dest": "{{ output }}"}}
     play = {"hosts": "{{ lookup('novacorrente.platform._hosts', 'managed') }}", "gather_facts": False}

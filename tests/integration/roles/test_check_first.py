@@ -4,7 +4,7 @@
 import json
 import time
 
-from plays import HERE, NOWHERE, REPOSITORY, run_playbook, write_files
+from plays import HERE, MARKED, NOWHERE, REPOSITORY, run_playbook, write_files
 
 POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"mongodb": ["job"]}}
 POINT.update(began=0, time=1, problems=[])
@@ -50,7 +50,7 @@ def test_a_rollback_with_data_to_a_lost_image_stops_nothing(tmp_path):
     record = {"images": ["r/gone:1"], "services": ["proxy"], "owner": "0", "slots": None}
     files = {f"job/releases/{name}/.record": record for name in ("old", "new")}
     files["job/proven.json"] = [{"set": "r2", "release": "new"}, {"set": "r1", "release": "old"}]
-    write_files(tmp_path, {**files, "job/staged.json": {"release": "new"}})
+    write_files(tmp_path, {**files, **MARKED, "job/staged.json": {"release": "new"}})
     (tmp_path / "job/current").symlink_to("releases/new")
     code, shown, done = play(tmp_path, "rollback_with_data", "rollback_app=job")
     assert code != 0 and "manifest unknown" in shown and done == [], shown
@@ -59,7 +59,7 @@ def test_a_rollback_with_data_to_a_lost_image_stops_nothing(tmp_path):
 
 def test_a_rebuild_with_a_faulty_inventory_stops_nothing(tmp_path):
     platform(tmp_path, "")
-    write_files(tmp_path, {"redis/current": ""})
+    write_files(tmp_path, {"redis/current": "", **MARKED})
     code, shown, done = play(tmp_path, "rebuild", "restore_tier=redis")
     assert code != 0 and "redis_admin_password" in shown and done == [], shown
 

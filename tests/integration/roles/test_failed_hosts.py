@@ -2,7 +2,7 @@
 """What playbooks say if a host answers and its member cannot be prepared. The hosts are this machine."""
 
 import pytest
-from plays import HERE, run_playbook, write_files
+from plays import HERE, MARKED, run_playbook, write_files
 
 DATA = {"tier": "volumes", "name": "web/files", "what": "the volume web/files", "keep": "volumes.files: /f"}
 WEB = {"data_name": "web", "origin": "build .", "data": [DATA], "accounts": {}, "routes": [], "uses": [], "ports": []}
@@ -31,7 +31,7 @@ def test_the_plan_of_a_built_application_with_a_new_name(tmp_path, running, form
 
 def test_a_rollback_does_not_blame_a_host_whose_releases_cannot_be_read(tmp_path):
     write_inventory(tmp_path, {"redis": ["data1"], "ops": ["ops1"]}, validate_asked={"left_open": []})
-    write_files(tmp_path, {"redis/releases/r/.record": "damaged"})
+    write_files(tmp_path, {"redis/releases/r/.record": "damaged", **MARKED})
     (tmp_path / "redis/current").symlink_to("releases/r")
     _code, shown = run_playbook(tmp_path, "playbooks/rollback.yml", "-e", "rollout_probe=false")
     assert "redis on data1 could not be prepared" in shown and "did not answer" not in shown, shown

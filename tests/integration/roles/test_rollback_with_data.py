@@ -4,7 +4,7 @@
 import json
 
 import pytest
-from plays import HERE, run_playbook, write_files
+from plays import HERE, MARKED, run_playbook, write_files
 
 POINT = {"name": "r2", "apps": ["job"], "sets": {"job": "r1"}, "coming": {}, "data": {"mongodb": ["job"]}}
 POINT.update(began=0, time=1, problems=[])
@@ -46,7 +46,7 @@ def platform(home, answer):
     files.update({f"job/releases/{name}/.record": record for name in ("old", "new")})
     files["job/proven.json"] = [{"set": "r2", "release": "new"}, {"set": "r1", "release": "old"}]
     files["job/staged.json"] = {"release": "new"}
-    write_files(home, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **files})
+    write_files(home, {"hosts.json": {"all": {"vars": variables, "children": groups}}, **MARKED, **files})
     (home / "job/current").symlink_to("releases/new")
 
 

@@ -52,7 +52,8 @@ def test_a_playbook_that_loses_the_majority_is_stopped_in_the_middle_of_a_task(t
     playbook = start_playbook(ana, *words(ana, HOSTS), "-e", "lock_heartbeat=0.3")
     try:
         deadline = time.monotonic() + 60
-        while not all(holders(tmp_path)):
+        # The mark is the last file that the opening writes. An earlier write would make the directory again.
+        while not all((tmp_path / host / "journal/format.json").exists() for host in HOSTS):
             assert time.monotonic() < deadline and playbook.poll() is None, playbook.communicate()[0]
             time.sleep(0.1)
         # A host without the lock's directory gives no answer about the lock.
