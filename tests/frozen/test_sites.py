@@ -84,15 +84,16 @@ def secrets_in(site, inventory):
 
 @pytest.mark.parametrize("name", PROJECTS)
 def test_a_project_validates_after_the_documented_edit(site):
-    """Its two applications share Redis. Up to format 2 they also share a database."""
+    """Its two applications share Redis. Up to format 2 they also share a database, by the default of that time."""
     stated = {"database": "shared"} if site.number == 2 else {"channels": "shared"}
-    code, shown = site.play("validate", validate_online=False)
+    options = {"validate_online": False, **({"redis_separate_databases": False} if site.number == 2 else {})}
+    code, shown = site.play("validate", **options)
     assert code != 0 and all(f"{key}: shared" in shown or f"{key} to shared" in shown for key in stated), shown
     apps = site.read("apps.yml")
     for entry in apps["platform_apps"].values():
         entry["uses"] = {"redis": stated}
     write_files(site.inventory, {"group_vars/all/apps.yml": yaml.safe_dump(apps)})
-    assert "Validation: 0 errors" in succeed(site, "validate", validate_online=False)
+    assert "Validation: 0 errors" in succeed(site, "validate", **options)
 
 
 @pytest.mark.parametrize("name", CLONES)
