@@ -11,7 +11,7 @@
 journey:
   run: pytest tests/e2e/journey
   lane: one-host
-  minutes: 12
+  minutes: 14
   paths: [cli, playbooks, plugins, programs, roles, images, tests/images, tests/e2e/harness]
 commands:
   run: >-
@@ -60,7 +60,7 @@ unit:
 integration:
   run: make integration
   lane: beside
-  minutes: 17
+  minutes: 21
   paths: [cli, playbooks, plugins, programs, roles, inventories, docs/runbooks, tests/integration, tests/standins, tools]
 servers-plugins:
   run: tools/check-servers -n 2 tests/integration/plugins
@@ -113,7 +113,7 @@ images:
 molecule:
   run: make molecule-quick
   lane: beside
-  minutes: 2
+  minutes: 3
   paths: [molecule, roles/mongodb, roles/lab, "plugins/*/_mongodb", "plugins/*/_lab"]
 tutorial:
   run: pytest tests/e2e/manual/test_tutorial.py
@@ -130,7 +130,7 @@ six-stores:
 frozen:
   run: tools/check-servers -n 2 tests/frozen
   lane: beside
-  minutes: 16
+  minutes: 10
   paths: [playbooks, plugins, programs, roles, tests/standins]
 
 browser:
@@ -188,7 +188,7 @@ recipes:
 upgrade:
   run: pytest tests/e2e/upgrade/test_last_release.py
   lane: beside
-  minutes: 10
+  minutes: 14
   rare: true
   paths: ["roles/*/templates", programs/backup_base, "plugins/*/_release", "plugins/*/_state"]
 killed:
