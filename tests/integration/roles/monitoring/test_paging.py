@@ -11,7 +11,7 @@ import time
 import pytest
 from monitoring_hosts import Site, answering, needs, until
 from people import Mail, served
-from plays import run_playbook
+from plays import BARE, run_playbook
 from ports import free_ports
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import web
@@ -217,7 +217,7 @@ def test_two_alertmanagers_notify_once_and_one_is_enough(tmp_path, inbox):
 
 def alert_test(site, *words, **variables):
     variables["__prometheus_alertmanager_url"] = site.url("ops1", 9093)
-    return run_playbook(site.home, "playbooks/alert_test.yml", "-v", "-e", json.dumps(variables), *words)
+    return run_playbook(site.home, "playbooks/alert_test.yml", "-v", "-e", json.dumps(BARE | variables), *words)
 
 
 def test_a_test_alert_reaches_each_destination_once_and_a_broken_one_is_named(tmp_path, inbox):
@@ -240,7 +240,7 @@ def test_a_test_alert_reaches_each_destination_once_and_a_broken_one_is_named(tm
         assert json.loads(site.ask("ops1", 9093, "/api/v2/alerts")) == []
 
 
-def test_a_test_alert_needs_no_routing(tmp_path, inbox):
+def test_a_test_alert_needs_no_channel(tmp_path, inbox):
     with Site(tmp_path, {"prometheus": ["ops1"]}, platform_alert_webhook_url=inbox.url("chat")) as site:
         alertmanagers(site, "ops1")
         code, shown = alert_test(site)
