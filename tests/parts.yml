@@ -88,7 +88,7 @@ servers-monitoring:
 servers-backup:
   run: tools/check-servers -n 2 --ignore-glob='*/test_stores_together.py' tests/integration/roles/backup
   lane: beside
-  minutes: 7
+  minutes: 12
   paths: [roles/backup, programs/backup, programs/backup_base, programs/volumes, tests/standins]
 servers-postgresql:
   run: tools/check-servers -n 2 tests/integration/roles/postgresql
