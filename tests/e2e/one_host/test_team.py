@@ -14,6 +14,8 @@ def deployed_by(notes):
 
 def test_a_stale_clone_rolls_nothing_back(notes):
     notes.machine.succeed("git", "config", "user.name", "Ana")
+    # The shared deployment has added its images to the lock file.
+    notes.machine.commit(notes.directory)
     bea = notes.clone("Bea")
     notes.edit(lambda apps: apps["other"]["env"].update(DEPLOYED_BY="first"))
     notes.machine.commit(notes.directory)
@@ -39,3 +41,6 @@ def test_the_steps_of_the_workflows_deploy_and_roll_back_from_a_fresh_checkout(n
     assert deployed_by(notes) == "second"
     runner.project.run("tools/ci", "rollback", "prod", TIER="other", **job)
     assert deployed_by(notes) == before
+    # A later deployment would be refused for the release that was rolled back.
+    notes.edit(lambda apps: apps["other"]["env"].update(DEPLOYED_BY=before))
+    notes.machine.commit(notes.directory)
