@@ -4,6 +4,7 @@ breaking_changes:
     The defaults are now ``platform_security_profile: standard``, ``platform_ssh_tunnel: true`` and
     ``redis_separate_databases: true``. ``platform_canary_requests`` is 20 also if you set a wait, so set it to 0 for
     the full waits. On a running platform, a run stops before any change and prints the lines that keep its values.
+    A recovery on empty hosts with Redis needs ``redis_separate_databases`` in the inventory.
   - >-
     In a tier's ``update.refused``, the wording ``KEY with a`` no longer matches. Word the difference as the plan does.
   - >-

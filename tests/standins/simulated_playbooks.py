@@ -24,7 +24,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.tur
 PASSWORD = "the-password"
 # The calls that a driver answers from the inventory and the controller's files.
 ON_CONTROLLER = ("load_authority", "save_authority", "inspect", "findings", "push", "escrow", "report")
-ON_CONTROLLER += ("converged", "recipes", "migrate_project")
+ON_CONTROLLER += ("converged", "recipes", "migrate_project", "check_recovery")
 # The task files that ignore a failure, and those that record it and go on. After any other, a host leaves the play.
 IGNORING, RESCUING = ("facts", "packages_rest"), ("remove_apps", "services")
 

@@ -15,7 +15,6 @@ import typing as t
 from ansible.errors import AnsibleError
 from ansible.inventory.helpers import get_group_vars, sort_groups
 from ansible.inventory.manager import InventoryManager
-from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import is_encrypted
 from ansible.plugins.loader import vars_loader
@@ -23,6 +22,7 @@ from ansible.plugins.loader import vars_loader
 from .._base.git import git
 from .._base.inventory import inventory_files
 from .._base.ssh import lines_of
+from .._base.values import is_on
 from .job_inventory import HOST_KEYS
 from .objects import source_path
 from .settings import Values
@@ -34,12 +34,6 @@ class Findings:
 
     errors: list[str] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
-
-
-def is_on(variables: Values, name: str, default: bool = False) -> bool:
-    """A template counts as true, since it is not evaluated."""
-    value = variables.get(name, default)
-    return "{{" in str(value) or bool(boolean(value, strict=False))
 
 
 def unreadable_secrets(directory: str) -> t.Iterator[str]:

@@ -11,6 +11,7 @@ from __future__ import annotations
 import typing as t
 
 import yaml
+from ansible.module_utils.parsing.convert_bool import boolean
 
 from .sizes import MIB, in_bytes
 
@@ -39,6 +40,12 @@ def plain(value: t.Any) -> t.Any:
 def texts(value: t.Any) -> list[str]:
     """The texts of a variable: itself, or the items of a list, such as MongoDB's keys."""
     return [item for item in (value if isinstance(value, list) else [value]) if isinstance(item, str) and item]
+
+
+def is_on(variables: Values, name: str, default: bool = False) -> bool:
+    """Tells whether a switch is on in unrendered variables. A template counts as true."""
+    value = variables.get(name, default)
+    return "{{" in str(value) or bool(boolean(value, strict=False))
 
 
 def number(value: t.Any, default: float) -> float:

@@ -213,6 +213,8 @@ class Driver:
                 return authority.save(site)
             case kinds.MigrateProject():
                 return project.migrate(call.formats, site.context().raw, site.context().templar, site.run.dry)
+            case kinds.CheckRecovery():
+                return project.check_recovery(site.context().raw, site.context().templar)
             case kinds.Inspect():
                 self.display.show_status("Checking the inventory and the hosts")
                 return inspection.inspect(site, call.online)

@@ -8,23 +8,17 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible.module_utils.parsing.convert_bool import boolean
-
-from .._base.values import Values
+from .._base.values import is_on
 from .._catalog.catalog import edge_hosts, managed_hosts, single_tiers
 from .._catalog.sources import COLLECTION
 from .model import Project
 
 GUIDE = "docs/guides/upgrade.md#defaults-that-have-changed"
+SEPARATE = "redis_separate_databases"
 # An inventory that set one of these had platform_canary_requests: 0.
 WAITS = ("platform_canary_seconds", "rollout_gate_healthy_time")
 # platform_light_idle is now on for up to this many hosts.
 LIGHT_HOSTS = 3
-
-
-def was_on(values: Values, switch: str) -> bool:
-    """Tells whether a switch is set and not false. Validation refuses a template that gives false."""
-    return "{{" in str(values.get(switch)) or bool(boolean(values.get(switch), strict=False))
 
 
 def members(project: Project, tier: str) -> list[str]:
@@ -38,12 +32,12 @@ def earlier_defaults(project: Project) -> t.Iterator[tuple[str, str, t.Sequence[
     stated, hosts = project.stated, list(managed_hosts(project.catalog, project.groups))
     yield "platform_security_profile", "basic", hosts
     yield "platform_ssh_tunnel", "false", hosts
-    yield "redis_separate_databases", "false", members(project, "redis")
+    yield SEPARATE, "false", members(project, "redis")
     yield "platform_canary_requests", "0", [host for host in hosts if any(name in stated[host] for name in WAITS)]
     # An edge without platform_vip was valid only with derived settings, also if their line is gone by now.
     if any("platform_vip" not in stated[host] for host in edge_hosts(project.catalog)):
         return
-    underived = [host for host in hosts if not was_on(stated[host], "platform_derive_settings")]
+    underived = [host for host in hosts if not is_on(stated[host], "platform_derive_settings")]
     yield "platform_state_hosts", "[]", underived
     if len(hosts) <= LIGHT_HOSTS:
         yield "platform_light_idle", "false", underived
@@ -66,7 +60,7 @@ def missing_lines(project: Project) -> list[str]:
 def refusal(project: Project) -> str:
     """Returns why the new defaults would change the platform, and how to prevent that, or nothing."""
     servers = members(project, "postgresql")
-    if own := [host for host in servers if not was_on(project.stated[host], "platform_postgresql")]:
+    if own := [host for host in servers if not is_on(project.stated[host], "platform_postgresql")]:
         return (
             f"Nothing was changed. This version would install PostgreSQL on {', '.join(own)} of the group postgresql, "
             "which earlier versions left alone. If these are your own servers, rename the group. "
@@ -79,3 +73,14 @@ def refusal(project: Project) -> str:
         )
         return "\n".join([head, *lines])
     return ""
+
+
+def refusal_of_recovery(project: Project) -> str:
+    """Returns why a recovery on empty hosts, which have no format, cannot tell where the keys in Redis are."""
+    if all(SEPARATE in project.stated[host] for host in members(project, "redis")):
+        return ""
+    return (
+        f"The inventory does not set {SEPARATE}, whose default has changed, so applications could miss their "
+        f"keys in Redis. If a version before 0.7 first deployed this platform, set {SEPARATE}: false "
+        f"and the other lines of {GUIDE}. Otherwise set {SEPARATE}: true. Then run this again."
+    )

@@ -12,9 +12,6 @@ from .._base.values import Values
 from . import defaults
 from .model import Project
 
-# Each returns why the project must not migrate its platform yet, or nothing.
-CHECKS: tuple[t.Callable[[Project], str], ...] = (defaults.refusal,)
-
 
 def begins_migration(formats: t.Collection[int]) -> bool:
     """Tells whether no host has been migrated yet, so that the checks are due. They have passed if one has."""
@@ -26,13 +23,19 @@ def refusal(formats: t.Mapping[str, int], variables: Values, templar: t.Any) -> 
     for host, found in formats.items():
         if newer := stored_format.refusal(host, found):
             return newer
-    if not begins_migration(formats.values()):
-        return ""
+    return defaults.refusal(project_of(variables, templar)) if begins_migration(formats.values()) else ""
+
+
+def check_recovery(variables: Values, templar: t.Any) -> dict[str, t.Any]:
+    """Returns a task's result, which fails if the project must not be recovered on empty hosts."""
+    text = defaults.refusal_of_recovery(project_of(variables, templar))
+    return {"failed": True, "msg": text} if text else {}
+
+
+def project_of(variables: Values, templar: t.Any) -> Project:
     groups, hostvars = variables["groups"], variables["hostvars"]
-    stated = {host: hostvars.raw_get(host) for host in groups["all"]}
     catalog, _wrong = survey(Inventory(variables, templar))
-    project = Project(groups, catalog, stated)
-    return next(filter(None, (check(project) for check in CHECKS)), "")
+    return Project(groups, catalog, {host: hostvars.raw_get(host) for host in groups["all"]})
 
 
 def migrate(formats: t.Mapping[str, int], variables: Values, templar: t.Any, dry: bool) -> dict[str, t.Any]:

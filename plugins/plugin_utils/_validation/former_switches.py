@@ -13,7 +13,7 @@ ALWAYS_ON = {
     "platform_alert_routing": "Remove it. Alerts still go to platform_alert_email_to and platform_alert_webhook_url.",
     "platform_derive_settings": "Remove it. To keep what it did, set platform_light_idle: false, "
     "platform_state_hosts: [] and rollout_accept_outages: [], unless the inventory sets them.",
-    "platform_postgresql": "Remove it. The platform runs PostgreSQL on the hosts of the group postgresql, so rename that group if it has your own servers.",
+    "platform_postgresql": "Remove it. The group postgresql gets PostgreSQL, so rename one with your own servers.",
 }
 
 

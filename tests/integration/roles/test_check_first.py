@@ -70,6 +70,12 @@ def test_a_recovery_without_a_host_stops_nothing(tmp_path):
     assert code != 0 and "data2" in shown and done == [], shown
 
 
+def test_a_recovery_on_empty_hosts_changes_nothing_until_it_knows_the_databases_of_redis(tmp_path):
+    platform(tmp_path, "")
+    code, shown, done = play(tmp_path, "disaster_recovery", "")
+    assert code != 0 and "does not set redis_separate_databases" in shown and done == [], shown
+
+
 def test_a_recovery_stops_nothing_under_the_lock_of_a_rollout(tmp_path):
     platform(tmp_path, "")
     holder = {"run": "r1", "user": "ana", "controller": "laptop", "machine": "other", "pid": 1, "pid_started": 1}

@@ -63,6 +63,10 @@ class MigrateProject(TypedCall, module="migrate_project"):
     formats: t.Mapping[str, int]
 
 
+class CheckRecovery(TypedCall, module="check_recovery"):
+    """Fails if the inventory leaves out a setting that empty hosts cannot tell."""
+
+
 class Inspect(TypedCall, module="inspect"):
     answer = answers.InspectionAnswer
     online: bool

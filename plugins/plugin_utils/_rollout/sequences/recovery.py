@@ -131,6 +131,8 @@ class Recovery(DataWork):
                 yield from Validation(self.engine).evaluate()
             if self.run.succeeded():
                 yield from self.check_lock()
+            if self.run.succeeded() and not any(running.values()):
+                yield from self.check_defaults()
             if self.run.succeeded() and options.check and not self.in_check_mode:
                 before = {} if rebuilds else (yield from self.read_notes())
                 due = stores.recovery_checks(self.stores.backups, running, before, options.tiers)
@@ -149,6 +151,11 @@ class Recovery(DataWork):
                 f"The backup is looked for in {self.home(self.backup_host)}/repositories on {', '.join(hosts)} "
                 f"({'there it is' if is_there else 'there is none'}) and in backup_extra_repositories."
             )
+
+    def check_defaults(self) -> Calls[None]:
+        """Refuses an inventory that may rely on an earlier default. Empty hosts have no format that would tell."""
+        if (answer := (yield from ask(kinds.CheckRecovery()))).failed:
+            raise Refusal(answer.message)
 
     def check_lock(self) -> Calls[None]:
         """Only a host with a journal can have the lock."""

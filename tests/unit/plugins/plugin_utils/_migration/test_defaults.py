@@ -79,9 +79,24 @@ def test_prod_needs_no_edit(tmp_path, hosts):
 
 
 def test_only_a_platform_that_is_not_migrated_is_asked_and_the_printed_lines_go_on(tmp_path):
-    path, edited = (new_project(tmp_path / name, {"platform_vip": "192.0.2.100"}, services="redis") for name in "ab")
+    settings = {"platform_vip": "192.0.2.100", "redis_separate_databases": None}
+    path, edited = (new_project(tmp_path / name, settings, services="redis") for name in "ab")
     assert refusal(path, {"node1": 0}) == refusal(path, {"node1": 7}) == ""
     _head, _, lines = refusal(path, {"node1": 6}).partition("\n")
     assert len(yaml.safe_load(lines)) == 6
     write_files(edited, {"group_vars/all/kept.yml": lines})
     assert refusal(edited, {"node1": 6}) == ""
+
+
+@pytest.mark.parametrize(
+    ("services", "settings", "is_refused"),
+    [
+        ("redis", {}, False),
+        ("redis", {"redis_separate_databases": False}, False),
+        ("redis", {"redis_separate_databases": None}, True),
+        ("postgresql", {"redis_separate_databases": None}, False),
+    ],
+)
+def test_a_recovery_on_empty_hosts_needs_to_know_where_the_keys_are(tmp_path, services, settings, is_refused):
+    answer = project.check_recovery(*System(new_project(tmp_path, settings, services=services)).on("node1"))
+    assert "set redis_separate_databases: false" in answer["msg"] if is_refused else answer == {}

@@ -44,7 +44,7 @@ def variables(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> dict[s
     """Those of an inventory that the only check refuses."""
     monkeypatch.setattr(project, "Inventory", lambda *_given: None)
     monkeypatch.setattr(project, "survey", lambda _inventory: ({}, []))
-    monkeypatch.setattr(project, "CHECKS", (lambda given: f"Check of {given.stated}.",))
+    monkeypatch.setattr(project.defaults, "refusal", lambda given: f"Check of {given.stated}.")
     hostvars = types.SimpleNamespace(raw_get=lambda _host: {})
     return {"inventory_dir": str(tmp_path), "groups": {"all": ["a"]}, "hostvars": hostvars}
 
