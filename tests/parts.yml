@@ -93,12 +93,12 @@ servers-backup:
 servers-postgresql:
   run: tools/check-servers -n 2 tests/integration/roles/postgresql
   lane: beside
-  minutes: 7
+  minutes: 9
   paths: [roles/postgresql, "plugins/*/_postgresql", images/postgresql, tests/standins]
 servers-roles:
   run: tools/check-servers -n 2 --ignore-glob='*/roles/*/*' tests/integration/roles
   lane: beside
-  minutes: 6
+  minutes: 11
   paths: [roles, tests/standins, inventories/prod]
 example:
   run: make apps && tools/check-servers apps
