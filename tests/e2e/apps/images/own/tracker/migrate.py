@@ -3,8 +3,9 @@
 
 import pathlib
 
+import pymongo
 from stores import database, graph
 
 version = pathlib.Path("version.txt").read_text()
-database.notes.create_index(version, commitQuorum="majority")
+database.notes.create_indexes([pymongo.IndexModel(version)], commitQuorum="majority")
 graph.execute_query(f"CREATE INDEX {version} IF NOT EXISTS FOR (n:Note) ON (n.{version})")
