@@ -53,6 +53,7 @@ def test_the_platform_stays_locked_where_a_restore_may_go_on(tmp_path: pathlib.P
 def test_nothing_is_replaced_unless_the_applications_have_stopped(tmp_path, playbook):
     apps = {"nightly": {"image": "r/job:1", "hosts": "ops", "schedule": "0 3 * * *", "uses": ["redis"]}}
     variables = {**HERE, "platform_root": str(tmp_path), "redis_admin_password": "r", "platform_apps": apps}
+    variables["redis_separate_databases"] = True
     groups = {name: {"hosts": {"ops1": {}}} for name in ("ops", "backup", "redis")}
     refusal = '[ "$*" != "stop platform-job-nightly.service" ] || { echo It hangs >&2; exit 1; }'
     programs = {"bin/systemctl": f"#!/bin/sh\n{refusal}\n"}
