@@ -53,6 +53,7 @@ def staged(config: Json, ca_file: str, folder: pathlib.Path, login: Json) -> t.I
         except Problem as exc:
             raise Failure(exc.code, exc.message) from exc
 
+    # pylint: disable-next=contextmanager-generator-missing-cleanup
     with asked(config, ca_file, {"do": "stage", "password": login["password"]}) as (stream, _ready):
         send(stream, folder)
         hear(stream)

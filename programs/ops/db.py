@@ -171,6 +171,7 @@ def db_stage(path: str, source: str) -> dict[str, t.Any]:
 
 def db_save(path: str) -> dict[str, str]:
     """Saves the live data, whose writers have stopped. Taking the dump at ``path`` away still cancels the import."""
+    # pylint: disable-next=used-before-assignment
     with importing(read_login("db save")) as (database, directory), watched(path, database.client.member.root / "data"):
         return {"backup": str(db_files.keep(directory, database.SUFFIX, database.dump))}
 

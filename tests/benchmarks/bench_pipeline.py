@@ -55,7 +55,6 @@ def write_workbook(path: pathlib.Path, query: str) -> None:
     import openpyxl  # type: ignore[import-untyped]
 
     with duckdb.connect() as connection:
-        # pylint: disable-next=unnecessary-comprehension
         described = [(name, kind) for name, kind, *_rest in connection.execute(f"DESCRIBE {query}").fetchall()]
         book, start = openpyxl.Workbook(), io.BytesIO()
         book.active.append([name for name, _kind in described])

@@ -92,7 +92,6 @@ class Checkout(Platform):
     With ``needs_all`` no roll call finds the hosts that are off. The keywords are further variables.
     """
 
-    # pylint: disable-next=super-init-not-called
     def __init__(self, world, versions, origin, only="", quick=False, needs_all=False, **variables):
         self.world, self.versions, self.origin, self.is_quick = world, versions, origin, quick
         self.catalog = catalog_of("".join(world.hosts), tuple(world.placement.items()))

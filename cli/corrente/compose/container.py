@@ -109,6 +109,7 @@ def quote_commands(service: Service) -> None:
     variables = {*entry.get("env", ()), *entry.get("secrets", ())}
     for key in spec.COMMANDS:
         given = entry.get(key)
+        # pylint: disable-next=unidiomatic-typecheck
         if isinstance(given, list) and all(type(word) is str for word in given) and doubt(given, variables):
             entry[key] = shlex.join(given)
 

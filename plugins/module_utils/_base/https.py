@@ -170,9 +170,9 @@ class Client:
             connection.sock = tunnel.connect(self.place.host, self.place.port, self.timeout)
         self._connection = connection
         if self.place.secure:
-            assert self.context
+            context = t.cast(ssl.SSLContext, self.context)
             # http.client would verify against the address; the name in the certificate may be another.
-            connection.sock = self.context.wrap_socket(connection.sock, server_hostname=self.place.name)
+            connection.sock = context.wrap_socket(connection.sock, server_hostname=self.place.name)
         return connection
 
     def _read(self, response: http.client.HTTPResponse, deadline: float) -> bytes:

@@ -59,7 +59,8 @@ class Installation:
         self.file.parent.mkdir(0o700, exist_ok=True)
         with self.file.open("a", encoding="utf-8") as lock, self.file.with_name("apt.log").open("a") as log:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            print(*names, file=lock, flush=True)
+            lock.write(" ".join(names) + "\n")
+            lock.flush()
             if not (lacking := missing(names)):
                 return []
             self.presets.parent.mkdir(parents=True, exist_ok=True)

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The keys of an application, and how an entry of platform_apps is read. Pure."""
 
+# Some keys of Application have the names of modules.
+# pylint: disable=used-before-assignment
 from __future__ import annotations
 
 import copy

@@ -20,7 +20,7 @@ from .._validation.findings import Finding
 from .._validation.first_run import is_asked_for
 from .._validation.notices import DOCTOR, remember, warnings_text
 from .._validation.report import for_scripts, report
-from .controller import Controller, Inventory, Own
+from .controller import Controller, Inventory, Own  # pylint: disable=unused-import
 
 
 def measurement(report: Values) -> dict[str, object] | None:

@@ -7,9 +7,9 @@ import dataclasses
 import enum
 import typing as t
 
-from .._base.values import Values as Values
+from .._base.values import Values as Values  # pylint: disable=useless-import-alias
 from .steps import steps as kinds
-from .steps.steps import Outcome as Outcome
+from .steps.steps import Outcome as Outcome  # pylint: disable=useless-import-alias,unused-import
 from .steps.steps import Step
 
 # A JSON object that is only passed on. Values is one whose items are not checked, so it is only for decoding.

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decodes the answers to calls. A driver sends each as the JSON that the module has returned."""
 
+# Subclasses become dataclasses in __init_subclass__.
+# pylint: disable=invalid-field-call
 from __future__ import annotations
 
 import dataclasses

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Defines what the engine can ask of its driver. The engine yields a request, and is sent the answer as JSON."""
 
+# Subclasses become dataclasses in __init_subclass__.
+# pylint: disable=invalid-field-call
 from __future__ import annotations
 
 import dataclasses
@@ -14,6 +16,7 @@ from .answers import Answer
 CONTROLLER = "the controller"
 
 Returned = t.TypeVar("Returned")
+# pylint: disable-next=typevar-name-incorrect-variance
 Answered = t.TypeVar("Answered", bound=Answer, covariant=True)
 
 

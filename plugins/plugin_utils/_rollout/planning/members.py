@@ -9,7 +9,7 @@ import typing as t
 from ....module_utils._gate.contract import UNKNOWN
 from ....module_utils._mongodb import gate as mongodb
 from ....module_utils._neo4j import gate as neo4j
-from ....module_utils._release.model import CERTIFICATE as CERTIFICATE
+from ....module_utils._release.model import CERTIFICATE as CERTIFICATE  # pylint: disable=useless-import-alias
 from ....module_utils._release.model import CHANGED, CURRENT, DRIFTED, NEW, RELOAD, Change, only_renewed
 from ..model import Entry, Values
 

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Describes what the engine reads of Ansible's variables."""
 
+# The private variables of roles are keys of Settings.
+# pylint: disable=unused-private-member
 from __future__ import annotations
 
 import shlex

@@ -63,8 +63,7 @@ def leader(member: Member) -> Calls:
 
 def gate(member: Member) -> Calls:
     """Checks the edge's own page, and that each application which has answered before a turn answers after it."""
-    step, options = member.at.step, gate_options(member)
-    assert isinstance(step, steps.Asking)
+    step, options = t.cast(steps.Asking, member.at.step), gate_options(member)
     # Before the last reload, another member may answer at the virtual address with the certificate that is replaced.
     # The only member gets a new virtual address only in its turn.
     if step.reloads or (step.phase == PREFLIGHT and not others(member)):
@@ -185,8 +184,7 @@ def introduce_new(member: Member) -> Calls:
 
 def without_routes(member: Member) -> Calls:
     """Stages the release without the routes of new applications, unless one moves from another application."""
-    step = member.at.step
-    assert isinstance(step, steps.Restage)
+    step = t.cast(steps.Restage, member.at.step)
     file = f"{member.value('__edge_root')}/current/config/nginx/routes.json"
     served = yield from ask(Command(shlex.join(["cat", file]), reads=True))
     # Releases before format 3 do not have the file.

@@ -69,7 +69,6 @@ def machine(tmp_path: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> Machine:
         monkeypatch.setattr(maintenance, name, str(path))
     monkeypatch.setattr(maintenance, "LISTS", (str(tmp_path / "lists"),))
     monkeypatch.setattr(maintenance, "newer_kernel", lambda running, images: "")
-    # pylint: disable-next=unnecessary-lambda
     monkeypatch.setattr(AnsibleModule, "run_command", lambda module, words, **options: machine.run_command(module, words, **options))
     readlink = os.readlink
     links = {f"/proc/{name}/exe": name for name in machine.programs}

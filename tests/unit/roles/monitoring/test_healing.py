@@ -23,7 +23,6 @@ MEMBERS = {
 }
 
 
-# pylint: disable-next=dangerous-default-value
 def reports(tiers=TIERS, locked=False, **states):
     """Hosts are healthy unless they are named. None does not answer."""
     found = {"ops": {"locked": locked, "tiers": {}}}

@@ -9,7 +9,6 @@ GROUPS = {"all": ["e1", "a1", "x1"], "edge": ["e1"], "app": ["a1"], "web-shop": 
 SHOP = {"group": "app", "certificate": {}, "ports": [{"port": 8101, "tls": True}], "routes": [{"path": "/", "host": "shop.example.org"}, {"path": "/a"}]}
 
 
-# pylint: disable-next=dangerous-default-value
 def leaves(host, groups=GROUPS, **given):
     tiers = catalog.build([*sources.own_sources(), catalog.Source("web-shop", "app", "", SHOP)], groups)
     table = certificates.certificate_table(tiers, "example.org", "192.0.2.10", {})

@@ -38,7 +38,6 @@ def catalog(groups):
 CATALOG = catalog(GROUPS)
 
 
-# pylint: disable-next=dangerous-default-value
 def fingerprints(groups=GROUPS, pin=str, now=0, **values):
     return inputs(catalog(groups), groups, {"a": {}, "b": {"platform_apps": APPS, **values}}, pin, now)
 

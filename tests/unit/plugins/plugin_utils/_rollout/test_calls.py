@@ -19,7 +19,6 @@ OLD = [{"set": "s1", "release": "old"}]
 STAGED = {"state": "changed", "release": "new", "current": "old", "slot": "a", "starts_first": True, "proven": OLD}
 
 
-# pylint: disable-next=dangerous-default-value
 def platform_of(name="three hosts", staged=STAGED, **keys):
     """``keys`` replace those of the catalog's entry."""
     catalog = dict(simulation.catalog_of(name))

@@ -19,7 +19,6 @@ NEW = {"state": "new", "release": "new", "current": ""}
 ENTRY = {"image": "shop", "hosts": "app", "port": 80}
 
 
-# pylint: disable-next=dangerous-default-value
 def run_of(web, worker=CHANGED, related=True):
     apps = {"blog": ENTRY, "worker": ENTRY, "web": {**ENTRY, "before_deploy": "migrate", **web}}
     catalog = with_applications([], apps, APP_ROLE, {"app": ["a"]}, {}, "")[0]
