@@ -32,30 +32,30 @@ attributes:
     support: full
     description: Nothing is written and no reaction runs where the files are as wanted.
 options:
-  tree:
+  tree: &tree
     description: Directory under the role's C(templates/) that is rendered.
     type: str
     default: files
-  name:
+  name: &name
     description: Name under which pending reactions are kept on the host. The role's name by default.
     type: str
-  owner:
+  owner: &owner
     description: Owner of the files, a name or a number.
     type: str
     default: root
-  group:
+  group: &group
     description: Group of the files, a name or a number.
     type: str
     default: root
-  mode:
+  mode: &mode
     description: Mode of the files in octal, as a string.
     type: str
     default: "0644"
-  modes:
+  modes: &modes
     description: Modes of single files, by path relative to the tree.
     type: dict
     default: {}
-  extra_files:
+  extra_files: &extra_files
     description: Files that are stored elsewhere on the controller, at most 8 MiB each.
     type: list
     elements: dict
@@ -69,19 +69,19 @@ options:
         description: Path on the controller.
         type: str
         required: true
-  files_from:
+  files_from: &files_from
     description: Name of a variable that has further files, as a dictionary of paths relative to C(/) and contents.
     type: str
     version_added: 0.3.0
-  program:
+  program: &program
     description: A program of this collection that is installed with the files. Only for the collection's own roles.
     type: str
-  absent:
+  absent: &absent
     description: Absolute paths of files that must not exist.
     type: list
     elements: str
     default: []
-  directories:
+  directories: &directories
     description: Directories that must exist.
     type: list
     elements: dict
@@ -99,13 +99,13 @@ options:
         description: Owner, a name, C(uid) or C(uid:gid).
         type: str
         default: root
-  validate:
+  validate: &validate
     description:
       - Commands that check a file before it takes its place, by path relative to the tree. Each is a list of arguments in which
         C(%s) stands for the temporary file.
     type: dict
     default: {}
-  reactions:
+  reactions: &reactions
     description: What must run after a file changed, each at most once.
     type: list
     elements: dict
@@ -127,19 +127,35 @@ options:
           - Where it fails, the reaction runs though no path changed. It must change nothing itself, as check mode runs it too.
         type: list
         elements: str
+  request: &request
+    description: Set by the action plugin. A digest of all arguments, by which a later run knows that it asks for the same.
+    type: str
+    version_added: 0.3.0
+  payload: &payload
+    description: The rendered files. Made by the action plugin; not to be given by a user.
+    type: str
   before:
     description: Trees that are written first, in the same execution. Each has the other options of this module.
     type: list
     elements: dict
     default: []
     version_added: 0.5.0
-  request:
-    description: Set by the action plugin. A digest of all arguments, by which a later run knows that it asks for the same.
-    type: str
-    version_added: 0.3.0
-  payload:
-    description: The rendered files. Made by the action plugin; not to be given by a user.
-    type: str
+    suboptions:
+      tree: *tree
+      name: *name
+      owner: *owner
+      group: *group
+      mode: *mode
+      modes: *modes
+      extra_files: *extra_files
+      files_from: *files_from
+      program: *program
+      absent: *absent
+      directories: *directories
+      validate: *validate
+      reactions: *reactions
+      request: *request
+      payload: *payload
 """
 
 EXAMPLES = r"""
