@@ -81,6 +81,6 @@ def refusal_of_recovery(project: Project) -> str:
         return ""
     return (
         f"The inventory does not set {SEPARATE}, whose default has changed, so applications could miss their "
-        f"keys in Redis. If a version before 0.7 first deployed this platform, set {SEPARATE}: false "
+        f"keys in Redis. If a version before 0.7 last deployed this platform, set {SEPARATE}: false "
         f"and the other lines of {GUIDE}. Otherwise set {SEPARATE}: true. Then run this again."
     )
