@@ -16,8 +16,8 @@ from harness.user_project import DOMAIN
 
 pytestmark = pytest.mark.long
 
-# A certificate lasts six minutes, and is renewed after 45 seconds.
-SHORT = {"tls_leaf_days": 0.004, "tls_renew_days": 0.0035, "tls_stagger_days": 0, "tls_check_seconds": 5}
+# A certificate is renewed after 45 seconds. It lasts half an hour, since no renewal happens during a deployment.
+SHORT = {"tls_leaf_days": 0.02, "tls_renew_days": 0.0195, "tls_stagger_days": 0, "tls_check_seconds": 5}
 PUBLIC_SECONDS = 120
 ALERTS = {"prometheus_channels": [{"name": "team", "webhook": "http://127.0.0.1:9199/team"}]}
 # On a host: the serial number that each listening port shows, also after PostgreSQL's own greeting.
