@@ -159,6 +159,7 @@ bench: programs converge pipeline ## Measure what docs/measurements.md lists, be
 	@$(call heading,Bench)
 	@$(env); python tests/benchmarks/bench_converge.py
 	@$(env); $(harness) python tests/benchmarks/bench_release.py
+	@$(env); $(harness) python tests/benchmarks/bench_daily.py
 	@$(env); tools/check-servers -q tests/integration/roles/edge/test_tls_servers.py
 	@$(env); EDGE_IMAGE=novacorrente-lab/edge-servers:latest python tests/benchmarks/bench_path.py
 	@$(env); $(harness) python tests/benchmarks/bench_cli.py

@@ -52,7 +52,8 @@ def maintenance(shop):
 def application(shop):
     name = f"wiki{secrets.token_hex(2)}"
     host = f"{name}.{user_project.DOMAIN}"
-    shop.edit(lambda apps: apps.update({name: server("frontend", routes=[{"host": host}]), f"{name}-job": job(name)}))
+    entries = {name: server("frontend", routes=[{"host": host}]), f"{name}-index": job("frontend")}
+    shop.edit(lambda apps: apps.update(entries))
     with shop.visited():
         seconds = shop.timed("deploy")
     assert shop.site.visit("/", host)[0] == 200

@@ -54,8 +54,8 @@ def server(folder, **more):
     return {"build": build, "hosts": "app", "port": 8000, "health": "/health", "stop_seconds": 1, **more}
 
 
-def job(of):
-    return {"extends": of, "schedule": "@yearly", "command": "python -c pass"}
+def job(folder):
+    return {"build": server(folder)["build"], "hosts": "app", "schedule": "@yearly", "command": "python -c pass"}
 
 
 class Shop(Installed):
@@ -68,8 +68,6 @@ class Shop(Installed):
         if not self.project.inventory().exists():
             self.write_project()
         self.timed("deploy")
-        # A scheduled backup would share the processors with one of the runs.
-        self.site.on_host("systemctl stop 'platform-backup*.timer'")
 
     def write_project(self):
         base = app_images.build("flower:2")
