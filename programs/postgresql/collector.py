@@ -99,7 +99,12 @@ def advance_slot(server: Server, position: int) -> None:
 class Collector:
     def __init__(self, config: Json, ca_file: str, spool: Spool) -> None:
         self.config, self.ca_file, self.spool = config, ca_file, spool
-        self.stopped = threading.Event()
+        self.stopped, self.is_terminated = threading.Event(), False
+
+    def terminate(self, *_signal: object) -> t.NoReturn:
+        """Handles SIGTERM. That also reaches the `docker rm` of the clean-up, whose failure then replaces the exit."""
+        self.is_terminated = True
+        sys.exit(0)
 
     def run(self) -> None:
         """Until `stopped` is set. It waits while another collector runs."""
@@ -110,6 +115,8 @@ class Collector:
                     try:
                         self.stream()
                     except (Failure, OSError) as exc:
+                        if self.is_terminated:
+                            sys.exit(0)
                         self.report(str(exc))
                         self.stopped.wait(2)
             self.stopped.wait(1)
@@ -204,7 +211,7 @@ def stand_by(settings: Settings, collector: Collector) -> None:
 def main() -> None:
     settings = Settings.load()
     collector = Collector(settings.tiers["postgresql"], settings.ca_file, Spool(settings.set_of("postgresql")))
-    signal.signal(signal.SIGTERM, lambda *_given: sys.exit(0))
+    signal.signal(signal.SIGTERM, collector.terminate)
     if standby.earlier(settings):
         stand_by(settings, collector)
     else:
