@@ -133,6 +133,12 @@ class Inventory:
         """The tiers and applications. One whose entry is wrong may be missing; validation reports that."""
         return load.survey(self.view())[0]
 
+    @functools.cached_property
+    def locked_images(self) -> dict[str, str]:
+        """Has the reference of each image in the lock file."""
+        references = self.value("platform_images", {})
+        return {name: references[name] for name in self.value("registry_locked", {}) if name in references}
+
     def has_authority(self) -> bool:
         return os.path.isfile(os.path.join(self.value("platform_pki_dir"), "ca.crt"))
 

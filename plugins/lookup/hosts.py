@@ -38,10 +38,11 @@ from ansible.errors import AnsibleLookupError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import registry_of
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.sources import shared_defaults
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[t.Any], variables: dict[str, t.Any] | None = None, **kwargs: t.Any) -> list[str]:
         if terms != ["registry"]:
             raise AnsibleLookupError(f"hosts: the terms are {terms!r}; accepted is registry.")
-        return [registry_of(variables or {}, self._templar, self._loader)]
+        return [registry_of(variables or {}, self._templar, self._loader, shared_defaults()["platform_registry"])]

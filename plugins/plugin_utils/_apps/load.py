@@ -166,9 +166,10 @@ class Inventory:
         if "uses" in found and "secrets" not in keys:
             found["uses"] = external.left_out(found["uses"])
         if "image" in keys and found.get("build") is not None and found.get("image") is None:
-            locked = self.value("platform_images", {})
+            # Each reference has a template, so resolving all for each application would take quadratic time.
+            locked = self.outer(self.variables.get("platform_images"))
             if isinstance(locked, t.Mapping) and builds.image_name(name) in locked:
-                found["image"] = builds.Built(locked[builds.image_name(name)])
+                found["image"] = builds.Built(self.templar.template(locked[builds.image_name(name)]))
         elif "image" in keys and isinstance(found.get("image"), str):
             found["image"] = self.updated(found["image"], name)
         if "uses" in keys:

@@ -78,8 +78,11 @@ def hostvars_of(loader: t.Any, sources: tuple[str, ...]) -> t.Any:
     return with_hostvars({"ansible_inventory_sources": list(sources)}, loader)["hostvars"]
 
 
-def registry_of(variables: t.Mapping[str, t.Any], templar: t.Any, loader: t.Any) -> str:
-    """platform_registry. A variable that is read through `hostvars` has neither that default nor `hostvars` itself."""
+def registry_of(variables: t.Mapping[str, t.Any], templar: t.Any, loader: t.Any, default: str) -> str:
+    """Returns platform_registry. Its ``default`` is computed here, since each image would compile that template again.
+
+    A variable that is read through `hostvars` has neither that default nor `hostvars` itself.
+    """
     hosts = list(variables["groups"].get("registry", ()))[:1]
     if "platform_registry" not in variables and hosts == [variables.get("inventory_hostname")]:
         names = [name for name in ("platform_address", "ansible_host") if name in variables]
@@ -89,7 +92,7 @@ def registry_of(variables: t.Mapping[str, t.Any], templar: t.Any, loader: t.Any)
         sources = variables.get("ansible_inventory_sources") or [variables["inventory_dir"]]
         variables = {**variables, "hostvars": hostvars_of(loader, tuple(sources))}
         templar = templar.copy_with_new_env(available_variables=variables)
-    if "platform_registry" in variables:
+    if variables.get("platform_registry", default) != default:
         return str(templar.template(variables["platform_registry"]))
     return "".join(f"{address}:5000" for address in addresses(hosts, variables["hostvars"]))
 
