@@ -61,13 +61,14 @@ def make_missing(inventory: Inventory, app: str | None) -> Inventory:
     return Inventory(inventory.project)
 
 
-def outcome_of(before: t.Mapping[str, str | None], after: t.Mapping[str, str]) -> str:
-    """Both have the image of each application that is built here."""
-    built = [f"{name} {summary.version_of(image)}" for name, image in after.items() if image != before[name]]
-    kept = [name for name, image in after.items() if image == before[name]]
+def outcome_of(before: t.Mapping[str, str | None], after: t.Mapping[str, str | None]) -> str:
+    """Both have the image of each application that is built here. A wrong entry has none, and validation says why."""
+    found = {name: image for name, image in after.items() if image}
+    built = [f"{name} {summary.version_of(image)}" for name, image in found.items() if image != before[name]]
+    kept = [name for name, image in found.items() if image == before[name]]
     sentences = [f"Built {', '.join(built)}."] if built else []
     if kept:
-        sentences.append(f"No file of {', '.join(kept)} has changed since the last build.")
+        sentences.append(f"Unchanged: the image of {', '.join(kept)}.")
     return " ".join(sentences)
 
 
@@ -102,6 +103,6 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
         has_changed = images.lock(inventory, update, app or "", [*again, *lost], before_work)
     if has_changed:
         inventory = Inventory(project)
-    if built:
-        click.echo(outcome_of(built, {name: inventory.application(name, "image")["image"] for name in built}))
+    if outcome := outcome_of(built, {name: inventory.application(name, "image").get("image") for name in built}):
+        click.echo(outcome)
     return inventory

@@ -46,8 +46,8 @@ def set_image(inventory: Inventory, entries: Entries, app: str, image: str) -> N
 
 def locked_name(inventory: Inventory, app: str) -> str:
     """The name of the application's image in the lock file, if it comes from there."""
-    image, references = inventory.application(app, "image").get("image"), inventory.value("platform_images", {})
-    return next((name for name in inventory.value("registry_locked", {}) if references.get(name) == image), "")
+    image = inventory.application(app, "image").get("image")
+    return next((name for name, reference in inventory.locked_images.items() if reference == image), "")
 
 
 def described_source(inventory: Inventory, app: str) -> str:
@@ -68,6 +68,7 @@ def lock_image(inventory: Inventory, name: str, image: str) -> None:
     path, wanted = inventory.project.directory / images.LOCK_FILE, image_of(image)
     locked = yaml.safe_load(path.read_bytes())["registry_locked"]
     locked[name]["digest"] = wanted.digest
+    locked[name].pop("same_at", None)
     if "tag" in locked[name]:
         locked[name]["tag"] = wanted.tag or ""
     destination = images.Destination(inventory.value("platform_registry", ""), inventory.value("registry_push_to", ""))

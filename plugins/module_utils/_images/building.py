@@ -37,6 +37,7 @@ class Job:
     """A ``fresh`` build pulls its base images and uses no cache. ``known`` has the layers of earlier builds.
 
     With ``records``, a directory for the module `kept`, the image stays in the engine.
+    ``locked`` is the manifest of the image that this one is to replace.
     """
 
     name: str
@@ -49,6 +50,7 @@ class Job:
     fresh: bool = False
     known: t.Mapping[str, Json] = dataclasses.field(default_factory=dict)
     records: str = ""
+    locked: Json = dataclasses.field(default_factory=dict)
 
 
 def hide(_line: str) -> None:
@@ -124,8 +126,16 @@ def run_build(job: Job, show: Show, *more: str) -> None:
     run(docker.command("build", *more, *options, job.context), show, variables)
 
 
-def save(job: Job, archive: str, show: Show) -> None:
-    """Builds the image, and writes it to the ``archive``."""
+def save_if_new(job: Job, image: str, id_file: pathlib.Path, archive: str) -> bool:
+    """Saves an image unless it is the locked one. Its ID tells that, except in containerd's image store."""
+    if job.locked and job.locked["config"]["digest"] == text_of(str(id_file)).strip():
+        return False
+    run(docker.command("save", f"--output={archive}", image))
+    return True
+
+
+def save(job: Job, archive: str, show: Show) -> bool:
+    """Builds the image, and writes it to the ``archive``. Returns whether that was needed."""
     docker.route_pulls([*re.split(r"""[\s="']+""", text_of(job.dockerfile)), *job.args.values()], not job.fresh)
     if job.fresh:
         pull_bases(job, show)
@@ -133,12 +143,11 @@ def save(job: Job, archive: str, show: Show) -> None:
     if job.records and kept.is_useful():
         record = kept.new_record(job.records, job.name)
         run_build(job, show, f"--iidfile={record}", *options)
-        run(docker.command("save", f"--output={archive}", text_of(str(record)).strip()))
-        return
-    tag = new_tag(job.name)
-    run_build(job, show, f"--tag={tag}", *options)
+        return save_if_new(job, text_of(str(record)).strip(), record, archive)
+    tag, id_file = new_tag(job.name), pathlib.Path(f"{archive}.id")
+    run_build(job, show, f"--tag={tag}", f"--iidfile={id_file}", *options)
     try:
-        run(docker.command("save", f"--output={archive}", tag))
+        return save_if_new(job, tag, id_file, archive)
     finally:
         with contextlib.suppress(ImageError):
             run(docker.command("rmi", "--no-prune", tag))
@@ -160,7 +169,10 @@ def export(job: Job, archive: str, show: Show) -> None:
 
 
 def build(job: Job, layout: pathlib.Path, show: Show) -> Json:
-    """Does what `layers.pack` does, for a new build. The ``layout`` is in a temporary directory."""
+    """Builds the image, and does what `layers.pack` does. For the locked image it only returns the manifest.
+
+    The ``layout`` is in a temporary directory.
+    """
     try:
         return build_and_pack(job, layout, show)
     except BaseException:
@@ -172,7 +184,8 @@ def build(job: Job, layout: pathlib.Path, show: Show) -> Json:
 
 def build_and_pack(job: Job, layout: pathlib.Path, show: Show) -> Json:
     archive = f"{layout}.tar"
-    save(job, archive, show)
+    if not save(job, archive, show):
+        return job.locked
     if layers.omitted(archive, job.known):
         export(job, archive, show)
     if leaked := build_secrets.stored_in(archive, job.secrets):

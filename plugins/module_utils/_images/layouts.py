@@ -116,6 +116,16 @@ class Stored:
     def read(self, digest: str) -> bytes:
         return self.file(digest).read_bytes()
 
+    def manifest(self) -> Json:
+        return dict(json.loads(self.read(self.digest)))
+
+    def contents(self) -> Json:
+        """Returns what containers get of a single image: its files and settings, without when and how it was built."""
+        config = json.loads(self.read(self.manifest()["config"]["digest"]))
+        # The old builder writes the ID of the step before into `Image`.
+        settings = {**config.get("config", {}), "Image": ""}
+        return {**{key: config.get(key) for key in ("os", "architecture", "variant", "rootfs")}, "config": settings}
+
     def copy_to(self, layout: pathlib.Path) -> None:
         for descriptor in [*self.blobs.values(), *self.manifests]:
             link_blob(layout, descriptor["digest"], self.file(descriptor["digest"]))

@@ -46,7 +46,8 @@ OWN_REGISTRY = '{{ lookup("novacorrente.platform.hosts", "registry") }}'
 HEADER = "# Written by the playbook novacorrente.platform.images. Commit it, and do not edit it.\n"
 # The keys of a locked image that are no input. Only a `build` and a dictionary have a tag and a content.
 # PostgreSQL's image has the extensions that were `added` to its source.
-RESULTS = ("digest", "tag", "content", "added", "version")
+# `same_at` is the tag of a later build that has given the same image.
+RESULTS = ("digest", "tag", "same_at", "content", "added", "version")
 # These have the `version` of their server, since the platform treats some versions differently.
 VERSIONED = ("mongodb", "neo4j")
 Entry = t.Mapping[str, t.Any]
@@ -149,6 +150,13 @@ def stale(sources: t.Mapping[str, str], locked: Locked, destination: Destination
         raise ImageError(f"images_update names {', '.join(unknown)}. Accepted is all, or any of {', '.join(sources)}.")
     known = {name: {key: value for key, value in entry.items() if key not in RESULTS} for name, entry in locked.items()}
     return [name for name, source in sources.items() if {name, "all"} & set(update) or known.get(name) != inputs_of(source, destination)]
+
+
+def with_first_tag(built: Entry, locked: Entry) -> Entry:
+    """Lets an unchanged image keep its tag, since a release is named by the whole reference."""
+    if "tag" not in built or built["digest"] != locked.get("digest") or locked.get("tag") in (None, built["tag"]):
+        return built
+    return {**built, "tag": locked["tag"], "same_at": built["tag"]}
 
 
 def layout_name(name: str, digest: str) -> str:

@@ -61,6 +61,7 @@ class Source:
     """``text`` is an entry of registry_sources. An application has its ``build`` and a ``tag`` too.
 
     A ``fresh`` build uses no cache. ``earlier`` has the builds whose layers are reused, if they are in another store.
+    ``locked`` is the build that it is to replace, if this machine has that.
     """
 
     name: str
@@ -70,6 +71,7 @@ class Source:
     show: Show = hide
     fresh: bool = False
     earlier: str = ""
+    locked: Stored | None = None
 
     def showing(self, work: str) -> t.Callable[[str], None]:
         """Announces the work, and returns what takes its output."""
@@ -94,8 +96,13 @@ def build(source: Source, store: str, base: str, destination: images.Destination
     known = layers.known_layers([*sorted(earlier.glob("[!.]*-*")), *earlier.glob(f"{source.name}-*")])
     descriptors = {content: layer.descriptor for content, layer in known.items()}
     options = wanted.target, dict(wanted.args), dict(wanted.secrets), source.fresh, descriptors
-    job = Job(source.name, context, dockerfile, destination.architecture, *options)
-    layers.complete(builders.build(destination, job, layout, show), known, layout)
+    locked = source.locked.manifest() if source.locked else {}
+    job = Job(source.name, context, dockerfile, destination.architecture, *options, locked=locked)
+    manifest = builders.build(destination, job, layout, show)
+    if source.locked and manifest == locked:
+        source.locked.copy_to(layout)
+    else:
+        layers.complete(manifest, known, layout)
 
 
 def store_local(source: Source, store: str, base: str, destination: images.Destination, access: Access) -> str:
@@ -108,7 +115,11 @@ def store_local(source: Source, store: str, base: str, destination: images.Desti
         else:
             source.showing("Storing")
             Stored(f"oci:{os.path.join(base, source.text.removeprefix('oci:'))}").copy_to(new)
-        digest = Stored(f"oci:{new}").digest
+        stored = Stored(f"oci:{new}")
+        # An image that contains the same is no new release.
+        if source.locked and source.locked.contents() == stored.contents():
+            stored = source.locked
+        digest = stored.digest
         layout = os.path.join(store, images.layout_name(source.name, digest))
         if not os.path.isdir(layout):
             new.rename(layout)
@@ -170,11 +181,22 @@ def as_equal(source: Source, content: str, others: images.Locked, inventory: str
     """The image of another application with the same build, if there is one. Both then have one digest."""
     for name, entry in others.items():
         # After a rollback an entry has the hash of the new files, and the tag of the old image.
-        if (entry.get("content"), entry.get("tag")) == (content, source.tag):
+        if entry.get("content") == content and source.tag in (entry.get("tag"), entry.get("same_at")):
             layout = os.path.join(inventory, images.STORE, images.layout_name(name, entry["digest"]))
             if os.path.isdir(layout):
                 return dataclasses.replace(source, text=f"oci:{layout}:image")
     return source
+
+
+def locked_build(name: str, entry: images.Entry, inventory: str) -> Stored | None:
+    """Returns the image of a lock file's entry, if that is a single built image and this machine has all of it."""
+    if not entry.get("source", "").startswith("build:"):
+        return None
+    try:
+        found = Stored(f"oci:{os.path.join(inventory, images.STORE, images.layout_name(name, entry['digest']))}")
+    except ImageError:
+        return None
+    return found if len(found.manifests) == 1 else None
 
 
 def remove_old_builds(inventory: str, locked: images.Locked) -> None:
@@ -223,10 +245,11 @@ def lock(
     if in_use and in_use != references:
         raise ImageError("The inventory sets platform_images outside the lock file. Move its entries to registry_sources, and remove it and registry_images.")
     due = images.stale(sources, locked, destination, [*update, *again])
-    builds, revisions = builds or {}, {}
+    builds, revisions = builds or {}, dict[str, dict[str, str]]()
     for name, wanted in builds.items():
         if name in due or not only or name in only:
-            revisions[name] = revision_of(wanted, base)._asdict()
+            equal = next((revisions[other] for other in revisions if builds[other] == wanted), None)
+            revisions[name] = equal or revision_of(wanted, base)._asdict()
             if name not in due and locked[name].get("content") != revisions[name]["content"]:
                 due.append(name)
     extending = {name: each for name, each in (extenders or {}).items() if name in due or each.is_due(locked[name])}
@@ -241,6 +264,8 @@ def lock(
         revision = revisions.get(name, {})
         is_fresh = not {name, "all"}.isdisjoint(update)
         source = Source(name, sources[name], builds.get(name), revision.get("tag", ""), show, is_fresh)
+        if sources[name].startswith("build:"):
+            source = dataclasses.replace(source, locked=locked_build(name, entries[name], inventory))
         # A build that is asked for is not replaced by one from before this run.
         is_asked = is_fresh or name in again
         others = [other for other in builds if (other in order[: order.index(name)] if other in due else not is_asked)]
@@ -249,7 +274,8 @@ def lock(
         if revision and not is_asked:
             source = as_tested(source, tested_store(inventory, name, revision["content"], destination))
         digest = digest_of(source, inventory, base, destination, access)
-        entries[name] = {**images.inputs_of(sources[name], destination), **revision, "digest": digest}
+        named = images.with_first_tag({**revision, "digest": digest}, entries[name])
+        entries[name] = {**images.inputs_of(sources[name], destination), **named}
         entries[name] = {**entries[name], **version_entry(name, entries[name], inventory, access)}
     for name, extender in extending.items():
         entries[name] = extender.extended(entries[name], locked.get(name, {}))

@@ -38,13 +38,14 @@ def build(_job, archive, _show):
     """An archive as of `docker save`, with another digest each time."""
     layer = bytes(1024)
     rootfs = {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(layer).hexdigest()}"]}
-    config = json.dumps({"author": os.urandom(8).hex(), "rootfs": rootfs}).encode()
+    config = json.dumps({"config": {"User": os.urandom(8).hex()}, "rootfs": rootfs}).encode()
     files = {"manifest.json": b'[{"Config": "config", "Layers": ["layer"]}]', "config": config, "layer": layer}
     with tarfile.open(archive, "w") as tar:
         for name, content in files.items():
             member = tarfile.TarInfo(name)
             member.size = len(content)
             tar.addfile(member, io.BytesIO(content))
+    return True
 
 
 def lock(*update):

@@ -181,7 +181,8 @@ def test_a_warning_of_an_earlier_run_is_only_named(tmp_path):
 def test_all_builds_share_a_line():
     before = {"web": "r/a:1", "job": None, "old": "r/c:1"}
     said = builds.outcome_of(before, {"web": "a:2", "job": "b:2", "old": "r/c:1"})
-    assert said == "Built web 2, job 2. No file of old has changed since the last build."
+    assert said == "Built web 2, job 2. Unchanged: the image of old."
+    assert builds.outcome_of({"wrong-job": None}, {"wrong-job": None}) == ""
 
 
 def test_an_unexpected_error_names_the_way_out_and_a_traceback_without_values(tmp_path, monkeypatch):
