@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
-from .._pages.counts import PROBE, Pages
+from .._pages.counts import PROBE, Pages, path_of
 from .._pages.live import Comparison
 
 # The fewest answers of a new release, the probe's included, after which any gate may end early.
 FEWEST_ANSWERS = 20
-# The share of the old release's visits that must be for pages which the new release has answered too.
+# The share of the old release's visits that must be for pages which the new release has answered, also to a replay.
 COVERAGE = 0.99
 # Visits in an hour below which a page, or a whole site, is unlikely to get one while a canary waits.
 RARE_PAGE, QUIET_SITE = 10, 100
@@ -18,6 +18,12 @@ RARE_PAGE, QUIET_SITE = 10, 100
 
 def visits_of(counts: Pages) -> dict[str, int]:
     return {name: count.answers for name, count in counts.items() if not name.startswith(PROBE)}
+
+
+def replayed(comparison: Comparison) -> set[str]:
+    """Returns the pages that the new release has always answered well to the replay and the probe."""
+    own = [page for page in comparison.pages if page.name.startswith(PROBE)]
+    return {f"GET:{path_of(page.name)}" for page in own if page.new.good == page.new.answers}
 
 
 def is_enough(comparison: Comparison, old_first: Pages, old: Pages, wanted_visits: int) -> bool:
@@ -30,5 +36,8 @@ def is_enough(comparison: Comparison, old_first: Pages, old: Pages, wanted_visit
     if not is_visited and sum(old_visits.values()) < max(wanted_visits, QUIET_SITE):
         return True
     usual = {name: count for name, count in old_visits.items() if count >= RARE_PAGE}
-    covered = sum(usual.get(page.name, 0) for page in comparison.shown)
+    # A page that has refused its only visitors stays open, even if it has answered the replay.
+    visited = {page.name for page in comparison.visited}
+    shown = {page.name for page in comparison.shown} | (replayed(comparison) - visited)
+    covered = sum(usual.get(name, 0) for name in shown)
     return comparison.visits >= wanted_visits and covered >= COVERAGE * sum(usual.values())

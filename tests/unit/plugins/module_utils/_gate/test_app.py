@@ -185,6 +185,9 @@ def test_the_table_of_the_proxy_is_read():
     assert tables.pages_in(f"{table}No such table\n") == {"GET:/a\\=b": (7, 2, 5)}
 
 
+WITH_A = {"GET:/": (5000, 0), "GET:/a": (60, 0)}
+
+
 def has_evidence(new, old=None, wanted=100, peers=None):
     first = dataclasses.replace(snapshot(Proxy("refused"), {name: counting({}) for name in peers or {}}), beside=old)
     return app.has_evidence(dataclasses.replace(snapshot(new, peers), beside=old), first, wanted)
@@ -201,6 +204,10 @@ def has_evidence(new, old=None, wanted=100, peers=None):
         pytest.param({"GET:/": (100, 0)}, {"GET:/": (5000, 0)}, True, id="enough visits"),
         pytest.param({"GET:/": (99, 0), "probe:/": (70, 0)}, {"GET:/": (5000, 0)}, False, id="the probe is no visitor"),
         pytest.param({"GET:/": (900, 0)}, {"GET:/": (5000, 0), "POST:/pay": (60, 0)}, False, id="a page in use is untested"),
+        pytest.param({"GET:/": (900, 0), "probe:/a": (1, 0)}, WITH_A, True, id="the replay has tested one"),
+        pytest.param({"GET:/": (900, 0), "probe:/a": (1, 0, 1)}, WITH_A, False, id="it needs a login"),
+        pytest.param({"GET:/": (900, 0), "probe:/a": (1, 0), "GET:/a": (1, 0, 1)}, WITH_A, False, id="it has refused"),
+        pytest.param({"GET:/": (900, 0), "probe:/a": (1, 0)}, {"POST:/a": (60, 0)}, False, id="it is a write"),
         pytest.param({"GET:/": (900, 0)}, {"GET:/": (5000, 0), "GET:/old": (40, 0)}, True, id="a very rare one is"),
         pytest.param({"GET:/": (100, 0)}, {"GET:/": (50, 0), "POST:/login": (9, 0)}, True, id="one with few visits"),
         pytest.param({"GET:/": (900, 1)}, {"GET:/": (5000, 0)}, False, id="one error that the old release does not have"),
