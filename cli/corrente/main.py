@@ -73,7 +73,7 @@ class Verbs(click.Group):
         if cmd_name not in VERBS:
             return None
         verb = VERBS[cmd_name]
-        if verb.module in ("deploy", "rollback"):
+        if verb.module in ("deploy", "rollback", "maintenance"):
             # Loading Ansible and an inventory makes many objects and few cycles.
             gc.disable()
             atexit.register(gc.freeze)

@@ -32,6 +32,7 @@ from applications import catalog_with
 from authority import Authority
 from templates import REPOSITORY, evaluate, inventory
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.release_files import SWITCH_MODES, SWITCHES
 from inventories import LOCKED
 
 IMAGE = os.environ.get("EDGE_IMAGE", "")
@@ -181,6 +182,8 @@ class Edge:
             path = self.home / name if name.startswith("live/") else copy / name.removeprefix("config/")
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_text(text if "/crs/" in name else self.on_loopback(text, self.backend), encoding="utf-8", errors="surrogateescape")
+            if name.startswith(SWITCHES):
+                path.chmod(int(SWITCH_MODES[text.encode()], 8))
         (copy.parent / "next").symlink_to(copy.name)
         (copy.parent / "next").rename(copy.parent / "config")
 

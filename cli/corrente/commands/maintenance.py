@@ -9,6 +9,7 @@ import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import maintenance
 from corrente import changes
+from corrente.direct import page_switch
 from corrente.edits import Entries
 from corrente.errors import Failure
 from corrente.inventory import Inventory
@@ -52,8 +53,9 @@ def maintenance_command(project: Project, app: str, action: str) -> None:
     else:
         entries.unset(app, ["maintenance"])
     # Also if the file has it already: the run that wrote it may have failed.
-    # The page is for incidents, and must not wait for a decision that validation asks for.
-    changes.apply(project, entries, app, __validate_as_deployed=action == "on")
+    if not page_switch.apply(inventory, entries, app, action == "on"):
+        # The page is for incidents, and must not wait for a decision that validation asks for.
+        changes.apply(project, entries, app, __validate_as_deployed=action == "on")
     if action == "off":
         click.echo(f"Visitors reach {app} again.")
         return

@@ -22,6 +22,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.written import LOADER
 
 COMPOSE = "release/compose.yml"
+# A role gives such a file the content `on` or `off`. That becomes its mode, which a server checks for each request.
+SWITCHES = "live/switches/"
+SWITCH_MODES = {b"on": "0555", b"off": "0444"}
+SWITCH_TEXT = b"This switch is on while the file is executable.\n"
 
 
 def mode_of(path: str) -> str:
@@ -70,4 +74,6 @@ def rendered(
     for number, item in enumerate(files):
         if item.path.startswith("release/secrets/"):
             files[number] = dataclasses.replace(item, secret=True)
+        elif item.path.startswith(SWITCHES) and item.content in SWITCH_MODES:
+            files[number] = dataclasses.replace(item, content=SWITCH_TEXT, mode=SWITCH_MODES[item.content])
     return {"services": compose_services(files), "payload": pack(files)}

@@ -144,7 +144,7 @@ def routing(catalog: t.Mapping[str, Entry], domain: str, address: t.Callable[[st
         "backends": [*routed.values(), *(backend for backend in backends.values() if backend["mode"] == "tcp")],
         "sites": {host: dict(sorted(sites[host].items())) for host in sorted(sites)},
         "routes": {name: [name_of(route, domain) for route in catalog[name]["routes"] if not route["hidden"]] for name in backends},
-        "maintenance": sorted(name for name, backend in routed.items() if backend["maintenance"]),
+        "maintenance": {name: "on" if routed[name]["maintenance"] else "off" for name in sorted(routed)},
         "guarded": sorted({route["tier"] for route in routes if route["guarded"]}),
         "allowed": [list(each) for each in sorted({tuple(route["allow"]) for route in routes if route["allow"]})],
     }

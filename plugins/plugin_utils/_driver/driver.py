@@ -162,6 +162,8 @@ class Driver:
         step, result = news.at.step, news.result
         if result and result.get("changed") and not step.dry and not isinstance(step, TEMPORARY):
             self.has_changed = True
+        if result and result.get("changed") and isinstance(step, steps.Configure):
+            self.site.has_configured = True
         if run.record.prober and isinstance(step, steps.Drain) and result is not None:
             # It loads while the old release stops.
             self.site.controller.program("report")
@@ -220,6 +222,9 @@ class Driver:
                 return inspection.inspect(site, call.online)
             case kinds.ShowFindings():
                 return self.show_findings(inspection.evaluate(site))
+            case kinds.Notify():
+                self.notify("succeeded", call.text)
+                return {}
             case kinds.PushImages():
                 return transfer.push(site, self.display.show_status)
             case kinds.UpdateEscrow():

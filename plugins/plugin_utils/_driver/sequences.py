@@ -15,6 +15,7 @@ from .._rollout.sequences.data_import import DataImport
 from .._rollout.sequences.data_rollback import DataRollback
 from .._rollout.sequences.empty_stores import EmptyStores
 from .._rollout.sequences.ending import Ending
+from .._rollout.sequences.page_switch import PageSwitch
 from .._rollout.sequences.recovery import Recovery
 from .._rollout.sequences.set_up import SetUp
 from .._rollout.sequences.validation import Validation
@@ -49,6 +50,8 @@ def phases_of(name: str, site: Site, engine: Engine) -> list[Phase]:
             return [*deployment.opening(engine), lambda: ending.store_secrets(True, with_records=True), ending.close]
         case "cleaning":
             return [*deployment.opening(engine), engine.read_releases, *Ending(engine).phases()]
+        case "maintenance page":
+            return PageSwitch(engine, site.value("deploy_app"), site.value("__page_is_on")).phases()
         case "opening":
             return deployment.opening(engine)
         case "set-up":

@@ -61,6 +61,8 @@ class Site:
         self.surveyed: Survey | None = None
         # Whether the certificates and services need no check while their last one is recent.
         self.is_lenient = self.is_deployment = False
+        # Whether a step has changed settings outside the releases, such as a job's timer.
+        self.has_configured = False
         for host in self.hosts if options else ():
             self.register(host, **options)
         self.run = self.new_run(record or Record())

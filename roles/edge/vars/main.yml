@@ -46,7 +46,10 @@ __edge_page_files: >-
 __edge_login_files: >-
   {{ dict(['live/private/logins-'] | product(__edge_routing.guarded) | map('join')
           | zip(query('novacorrente.platform._app', *__edge_routing.guarded, part='logins') if __edge_routing.guarded else [])) }}
-__edge_files: "{{ __edge_rule_files | combine(__edge_page_files, __edge_login_files) }}"
+__edge_switches: >-
+  {{ dict(['live/switches/maintenance-'] | product(__edge_routing.maintenance) | map('join')
+          | zip(__edge_routing.maintenance.values())) }}
+__edge_files: "{{ __edge_rule_files | combine(__edge_page_files, __edge_login_files, __edge_switches) }}"
 __edge_tcp_ports: "{{ __edge_routing.backends | map(attribute='streams') | flatten | map(attribute='port') | sort }}"
 __edge_waf_module: /usr/lib/nginx/modules/ngx_http_modsecurity_module.so
 __edge_never_banned: >-

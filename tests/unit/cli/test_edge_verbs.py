@@ -128,11 +128,13 @@ def test_blocked(monkeypatch, words, hosts, status, said):
     ("words", "status", "edits"),
     [("shop on", 0, ["set"]), ("shop off", 0, ["unset"]), ("shop link", 0, []), ("mail on", 1, [])],
 )
-def test_maintenance_prints_the_token_only_when_asked(inventory, words, status, edits):
+@pytest.mark.parametrize("has_switch", [True, False])
+def test_maintenance_prints_the_token_only_when_asked(monkeypatch, inventory, words, status, edits, has_switch):
+    monkeypatch.setattr(maintenance.page_switch, "apply", lambda *_given: has_switch)
     inventory.catalog = catalog_with({"shop": {"port": 80, "routes": ["/shop"]}, "mail": {}})[0]
     with mock.patch.object(maintenance, "Entries") as entries, mock.patch("corrente.changes.apply") as apply:
         done = CliRunner().invoke(maintenance.maintenance_command, words)
-    assert (done.exit_code, apply.call_count) == (status, len(edits))
+    assert (done.exit_code, apply.call_count) == (status, 0 if has_switch else len(edits))
     assert [call[0] for call in entries().method_calls] == edits
     assert ("token=" in done.output) == words.endswith("link")
     assert all(call.kwargs["__validate_as_deployed"] == words.endswith("on") for call in apply.call_args_list)

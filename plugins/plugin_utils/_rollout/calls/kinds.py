@@ -88,6 +88,12 @@ class Publish(TypedCall, module="report"):
     """Shows and stores the report, and notifies people."""
 
 
+class Notify(TypedCall, module="notify"):
+    """Notifies people of a change that has succeeded, and was no rollout of members."""
+
+    text: str
+
+
 class RecordConverged(TypedCall, module="converged"):
     """Stores the fingerprints on the hosts, and the list of the stores on the controller."""
 

@@ -2,6 +2,7 @@
 """The maintenance page, with real nginx and HAProxy."""
 
 import asyncio
+import subprocess
 
 import aiohttp
 import pytest
@@ -11,6 +12,7 @@ from templates import evaluate
 
 from ansible_collections.novacorrente.platform.plugins.action.release import mode_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import maintenance
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import page_switch
 from ansible_collections.novacorrente.platform.programs.probe import client
 
 SECRET = "the secret of the applications"
@@ -25,11 +27,11 @@ CLOSED = {name: {**app, "maintenance": name != "blog"} for name, app in OPEN.ite
 SETTINGS = {"platform_app_secret": SECRET, "platform_operations_networks": ["127.0.0.9/32"], "edge_serves_files": False}
 
 
-def test_only_nginx_changes_and_the_token_is_in_a_secret_file():
+def test_only_the_switches_change_and_the_token_is_in_a_secret_file():
     before, after = (release_files(apps, **SETTINGS) for apps in (OPEN, CLOSED))
     (secret,) = (name for name, text in after.items() if TOKEN in text)
     changed = {name for name in after if before.get(name) != after[name]}
-    assert changed == {"config/nginx/nginx.conf", "config/nginx/maintenance.conf", secret}
+    assert changed == {"live/switches/maintenance-my-shop", "live/switches/maintenance-wiki"}
     # Reloadable files belong to root, so nginx could not read a secret one.
     assert secret.startswith("live/") and mode_of(secret) == "0400"
 
@@ -95,17 +97,32 @@ def test_the_probe_passes_in_the_run_that_turns_it_off_and_does_not_count_the_pa
         asyncio.run(probe("another secret"))
 
 
+def switch(edge, app, is_on):
+    """Runs the command that the engine gives to a host of the edge. Returns whether that has the switch."""
+    command = page_switch.command_of(str(edge.home), app, is_on)
+    return bool(subprocess.run(["sh", "-c", command], capture_output=True, check=True).stdout)
+
+
 @pytest.mark.servers
-def test_reloads_turn_it_on_and_off_and_retries_are_not_banned(make_edge):
+def test_the_switch_needs_no_reload_and_retries_are_not_banned(make_edge):
     limits = [{"application": "wiki", "rate": 1, "per": "minute"}]
-    settings = {**SETTINGS, "edge_ban_after": 2, "edge_limits": limits}
-    with make_edge(apps=OPEN, **settings) as edge:
-        edge.reload(apps=CLOSED, **settings)
+    with make_edge(apps=OPEN, **SETTINGS, edge_ban_after=2, edge_limits=limits) as edge:
+        assert edge.ask(f"/.platform/maintenance/my-shop?token={TOKEN}").status == 404
+        assert switch(edge, "wiki", True) and not switch(edge, "wik", True)
         assert {edge.ask("/wiki", headers={"Accept": accept}).status for accept in ["text/html", "*/*"] * 5} == {503}
         assert (edge.ask("/blog").status, edge.refused("rate.wiki")) == (200, 0)
         # As when the release is staged.
         (edge.home / TOKENS).unlink()
         said = docker("exec", edge.container("nginx"), "nginx", "-tqc", "/etc/platform/config/nginx/nginx.conf")
         assert [line for line in said.splitlines() if "(rules loaded " not in line] == []
-        edge.reload(apps=OPEN, **settings)
-        assert edge.ask("/wiki").status == 200
+        assert switch(edge, "wiki", False) and edge.ask("/wiki").status == 200
+
+
+@pytest.mark.servers
+def test_the_longest_names_of_many_applications_fit(make_edge):
+    apps = {f"a{number:031}": {"port": 80, "routes": [f"/{number}"]} for number in range(100)}
+    with make_edge(apps=apps, **SETTINGS) as edge:
+        assert switch(edge, max(apps), True)
+        assert [edge.ask(path).status for path in ("/98", "/99")] == [200, 503]
+        said = docker("exec", edge.container("nginx"), "nginx", "-tc", "/etc/platform/config/nginx/nginx.conf")
+        assert "hash" not in said
