@@ -8,12 +8,13 @@
       block:
         - name: Configure the operating system and Docker
           ansible.builtin.include_role: {name: "novacorrente.platform.{{ service }}", rolespec_validate: false}
-          loop: [host, docker]
+          loop: "{{ ['host', 'docker'] if inventory_hostname in handed.machines else ['host'] }}"
           loop_control: {loop_var: service}
 
         - name: Check that containers work on the host
           ansible.builtin.include_role:
             {name: novacorrente.platform.host, tasks_from: containers.yml, rolespec_validate: false}
+          when: inventory_hostname in handed.machines
       rescue:
         # The plan then does not take it for a host that cannot be reached.
         - name: Record that the host has answered

@@ -48,6 +48,8 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._release.on_
 SYSTEM, SERVICES = "the system", "the services"
 # A part without a state. Its inputs are JSON: by application, a fingerprint of all but its own release.
 SURROUNDINGS = "the surroundings"
+# Another part without a state. Its inputs are those of the system without the applications.
+MACHINE = "the machine"
 FACT = "/etc/ansible/facts.d/platform.fact"
 Part = t.Dict[str, t.Any]
 
@@ -58,6 +60,11 @@ def own_fact() -> dict[str, t.Any]:
         return dict(json.loads(subprocess.run([FACT], capture_output=True, timeout=60, check=True).stdout))
     except (OSError, ValueError, subprocess.SubprocessError):
         return {}
+
+
+def in_use(trees: t.Mapping[str, str], jobs: t.Collection[str]) -> dict[str, str]:
+    """Leaves out the trees of removed jobs. Their manifests stay, and no run would make them intact again."""
+    return {name: request for name, request in trees.items() if not name.startswith("job-") or name[4:] in jobs}
 
 
 class Converged:
@@ -72,13 +79,17 @@ class Converged:
 
     def system(self) -> Part | None:
         fact = own_fact()
-        if not fact or fact.get("dpkg_interrupted") or fact.get("docker_restart_pending") or not all(self.trees.values()):
+        if not fact or fact.get("dpkg_interrupted") or fact.get("docker_restart_pending"):
+            return None
+        trees = in_use(self.trees, fact["jobs"])
+        if not all(trees.values()):
             return None
         # systemd lists the units of a pattern in another order after each boot.
         fact["services"] = sorted(fact["services"])
         keys = [os.path.join(user.pw_dir, ".ssh", "authorized_keys") for user in pwd.getpwall()]
         files = {path: path_state(path) for path in ["/etc/passwd", os.path.realpath("/etc/os-release"), *keys]}
-        return {"state": digest_of([fact, self.trees, files]), "tiers": fact["tiers"], "apps": list(fact["apps"]), "jobs": fact["jobs"]}
+        state = digest_of([fact, trees, files])
+        return {"state": state, "tiers": fact["tiers"], "apps": list(fact["apps"]), "jobs": fact["jobs"]}
 
     def services(self) -> Part | None:
         """Their files and units belong to the system, which leaves the renewal of certificates."""
@@ -115,7 +126,7 @@ class Converged:
 
     def part(self, name: str) -> Part | None:
         try:
-            if name == SURROUNDINGS:
+            if name in (SURROUNDINGS, MACHINE):
                 return {"state": ""}
             if name == SERVICES:
                 return self.services()

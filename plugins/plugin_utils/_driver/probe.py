@@ -24,8 +24,15 @@ class Probe:
     def __init__(self, site: Site) -> None:
         self.site, self.program = site, site.controller.program
 
+    def unstarted(self) -> dict[str, dict[str, list[str]]]:
+        """Returns what the plan will say of the applications that have no member yet. Their routes cannot answer."""
+        if "plan" in self.site.run.record.rollout:
+            return {}
+        names = self.site.survey().unstarted(self.site.run.catalog)
+        return {name: dict.fromkeys(("new", "members"), list(self.site.run.catalog[name]["hosts"])) for name in names}
+
     def starter(self) -> t.Callable[[], Answer]:
-        inputs = self.site.of_run("probe")
+        inputs = self.site.of_run("probe", __probe_unstarted=self.unstarted())
         try:
             client = self.program("client", self.site.value("probe_python", ""))
         except OSError as error:

@@ -13,7 +13,7 @@ import os
 import re
 import typing as t
 
-from ...module_utils._host.converged import SERVICES, SURROUNDINGS, SYSTEM
+from ...module_utils._host.converged import MACHINE, SERVICES, SURROUNDINGS, SYSTEM
 from ...module_utils._release.model import CURRENT
 from .._apps.build import image_name
 from .._apps.leftovers import leftovers
@@ -31,9 +31,11 @@ IGNORED = re.compile(
     r"|platform_(restart|fast_path|module_cache|secure_logging|pki_dir|verified_backup|ca_certificate|inventory_source)"
     r"|(platform_update|registry_build)_.*|backup_example_image"
 )
-# The keys of an application that only its own release reads.
-OWN_KEYS: tuple[str, ...] = (*STEP_COMMANDS, "probe_session", "changed_pages", "replicas")
+# The keys of an application that only its own release reads, or its timer.
+OWN_KEYS: tuple[str, ...] = (*STEP_COMMANDS, "probe_session", "changed_pages", "replicas", "schedule", "time_zone")
 OWN_KEYS += ("image", "build", "env", "secrets", "secret_files", "files", "command", "entrypoint", "before_deploy")
+# Only the edge's release reads this key of an application, and of its descriptor's `backend`.
+EDGE_KEY = "maintenance"
 # Certificates are checked this often in the time between their renewal and their expiry: by default once a day.
 CHECKS_PER_RENEWAL = 30
 # `corrente deploy` leaves out that many of these checks, less one, before it runs site.yml for them.
@@ -57,6 +59,8 @@ class Unchanged:
     record: dict[str, Values] = dataclasses.field(default_factory=dict)
     # Those of the ``tiers`` that are skipped whatever they run.
     alone: list[str] = dataclasses.field(default_factory=list)
+    # The hosts whose systems differ at most in what follows from the applications.
+    machines: list[str] = dataclasses.field(default_factory=list)
 
 
 def digest_of_files(paths: t.Iterable[str]) -> str:
@@ -96,7 +100,7 @@ def shared_values(
         return found
     images, apps = dict(found.get("platform_images") or {}), {}
     for name, entry in (found.get("platform_apps") or {}).items():
-        apps[name] = {key: value for key, value in entry.items() if key not in OWN_KEYS}
+        apps[name] = {key: value for key, value in entry.items() if key not in (*OWN_KEYS, EDGE_KEY)}
         images.pop(image_name(name), None)
         if name not in tier_images:
             images.pop(name, None)
@@ -114,7 +118,8 @@ def shared_values(
 def shared_entry(entry: Values) -> dict[str, t.Any]:
     """An application's memory follows its `replicas`. Hosts see it only in the `size` and `limits` of other tiers."""
     own = {"memory_mib": 0, "sizes": {}} if entry["role"] == APP_ROLE else {}
-    return {**entry, "path": "", "role": "", **own}
+    backend = entry["backend"] and {**entry["backend"], EDGE_KEY: False}
+    return {**entry, "path": "", "role": "", "backend": backend, **own}
 
 
 def without_paths(entry: Values) -> dict[str, t.Any]:
@@ -128,6 +133,11 @@ def without_paths(entry: Values) -> dict[str, t.Any]:
 def without_routes(values: Values) -> dict[str, t.Any]:
     apps = values.get("platform_apps") or {}
     return {**values, "platform_apps": {name: {**apps[name], "routes": []} for name in apps}}
+
+
+def without_applications(values: Values) -> dict[str, t.Any]:
+    """Also leaves out the settings of certificates, whose defaults follow from the applications."""
+    return {name: value for name, value in values.items() if name != "platform_apps" and not name.startswith("tls_")}
 
 
 def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin: t.Callable[[str], str], now: float) -> dict[str, str]:
@@ -156,10 +166,12 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     read = [shared_entry(without_paths(entry)) for entry in catalog.values()]
     system = keyed(program, read, groups, {host: without_routes(values) for host, values in shared.items()})
     common = keyed(program, groups, {host: {**values, "platform_apps": {}} for host, values in shared.items()})
-    surroundings = {}
+    surroundings, closed = {}, [name for name, entry in catalog.items() if (entry["backend"] or {}).get(EDGE_KEY)]
     period = number(first.get("tls_renew_days"), 30) * 86400 / CHECKS_PER_RENEWAL
     recent = [keyed(system, now // max(period, 1) - age) for age in range(RECENT_CHECKS)]
     found = {SYSTEM: system, SERVICES: recent[0], RECENT: " ".join(recent)}
+    machines = {host: without_applications(values) for host, values in shared.items()}
+    found[MACHINE] = keyed(program, groups, machines, [each for each in read if not each["backup"]["data_name"]])
     for name, entry in rolled(catalog).items():
         if entry["backup"]["data_name"]:
             near = [each for each in entries if each["name"] in (name, *entry["uses"]) and each["backup"]["data_name"]]
@@ -172,7 +184,7 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
             if all(digests):
                 found[name] = keyed(platform, own, digests)
         elif entry["role"] == f"{COLLECTION}.{name}":
-            found[name] = platform
+            found[name] = keyed(platform, closed) if entry["kind"] == "edge" else platform
     return {**found, SURROUNDINGS: json.dumps(surroundings)}
 
 
@@ -185,6 +197,7 @@ def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: s
         if hashlib.sha256(f"{recent} {certificates}".encode()).hexdigest() == kept:
             found[SERVICES] = kept
     authority = digest_of_files([os.path.join(pki, "ca.crt")])
+    found.update({MACHINE: common[MACHINE] + authority} if MACHINE in common else {})
     own = {name: each + authority for name, each in json.loads(common.get(SURROUNDINGS, "{}")).items()}
     own = {name: own[name] for name in on_host(catalog, host) if name in own}
     return {**found, SURROUNDINGS: json.dumps(own)} if own else found
@@ -238,6 +251,7 @@ def skipped(
     has_left = any(set(fact["tiers"]) - set(on_host(catalog, host)) for host, fact in known.items())
     if not has_left and not leftovers(catalog, known):
         found.systems = [host for host in wanted if same(host, SYSTEM)]
+        found.machines = [host for host in wanted if host in known and same(host, MACHINE)]
     found.services = bool(wanted) and all(host in found.systems and same(host, SERVICES) for host in wanted)
     for name, entry in rolled(catalog).items():
         if name not in (restart, *alone) and all(same(host, name) for host in entry["hosts"]):
@@ -245,7 +259,7 @@ def skipped(
             for host in entry["hosts"]:
                 found.staged.setdefault(host, {})[f"{entry['prefix']}_release"] = seen[host][name]["staged"]
     for host, parts in wanted.items():
-        staged = parts.keys() - {SYSTEM, SERVICES, SURROUNDINGS, *found.tiers, *alone}
+        staged = parts.keys() - {SYSTEM, SERVICES, SURROUNDINGS, MACHINE, *found.tiers, *alone}
         if parts and (not found.services or staged):
             found.record[host] = parts
     for name in alone:

@@ -1,7 +1,8 @@
 ---
 __probe_plan: >-
   {{ __platform_catalog | novacorrente.platform._probe_plan(
-       rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default({}), sessions=__probe_sessions,
+       rates=probe_rates, budget=probe_budget, planned=rollout.plan.tiers | default(__probe_unstarted | default({})),
+       sessions=__probe_sessions,
        reaches_tcp=platform_s3_address | length > 0 or not edge_load_balancer_networks | default([])) }}
 __probe_with_session: "{{ __platform_catalog.values() | selectattr('probe.session') | map(attribute='name') }}"
 # They have passwords.
@@ -27,9 +28,13 @@ __probe_routed: "{{ __probe_plan.http.values() | flatten | map(attribute='tier')
 __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | map('regex_replace', '$', '/templates/probe.yml.j2')))
   | map('from_yaml') | combine if __probe_plan.roles else {} }}"
 
+# No request passes through a job or a worker.
+__probe_unasked: >-
+  {{ __platform_catalog.values() | selectattr('backup.data_name') | rejectattr('ports') | map(attribute='name') }}
 # Where members stop, the report compares the latency with that before. A release that starts beside the old one has its canary for that.
 __probe_stopping: >-
-  {{ (rollout.plan.tiers | default({})).values() | selectattr('roll') | rejectattr('starts_first')
+  {{ rollout.plan.tiers | default({}) | dict2items | rejectattr('key', 'in', __probe_unasked) | map(attribute='value')
+     | selectattr('roll') | rejectattr('starts_first')
      | map(attribute='members') | map('dict2items') | flatten | selectattr('value.state', 'eq', 'changed') | list }}
 __probe_baseline: >-
   {{ [probe_baseline_seconds | int, 7 if __probe_stopping or __probe_hosts_change is defined else 0] | max }}

@@ -6,6 +6,9 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ..._apps.tier import ROLE
+from ..model import Tiers
+
 
 @dataclasses.dataclass(frozen=True)
 class Survey:
@@ -42,3 +45,8 @@ class Survey:
 
     def has_member(self, tier: str) -> bool:
         return any(tier in names for names in self.members.values())
+
+    def unstarted(self, tiers: Tiers) -> list[str]:
+        """Returns the applications on hosts of which it is known that they have no member."""
+        own = [name for name, entry in tiers.items() if entry["role"] == ROLE and not self.has_member(name)]
+        return [name for name in own if self.members.keys() >= set(tiers[name]["hosts"])]

@@ -41,6 +41,11 @@ class SetUp:
         return [host for host in self.hosts if host not in self.run.record.unchanged.systems]
 
     @property
+    def machines(self) -> list[str]:
+        """Returns those of the changed hosts where more has changed than the applications."""
+        return [host for host in self.changed if host not in self.run.record.unchanged.machines]
+
+    @property
     def is_due(self) -> bool:
         """Tells whether a host has changed, or the certificates and services have to be checked."""
         return not self.run.record.unchanged.services
@@ -53,13 +58,13 @@ class SetUp:
 
     def check_images(self) -> list[Work]:
         """Stops the run where a new image is vulnerable or unsigned."""
-        return [Tasks("image_gate", self.hosts, "scan new images")] if self.engine.flag("image_scan_gate") else []
+        return [Tasks("image_gate", self.hosts, "Scanning new images")] if self.engine.flag("image_scan_gate") else []
 
     def ask_clusters(self) -> list[Work]:
         """Finds the applications that will be removed from clusters. Firewalls stay open for their pods until then."""
         if self.engine.only or not (clusters := self.survey.clusters):
             return []
-        return [Tasks("ask_clusters", self.hosts[:1], "ask the clusters", {"clusters": clusters})]
+        return [Tasks("ask_clusters", self.hosts[:1], "Asking the clusters", {"clusters": clusters})]
 
     # Before the rollout
 
@@ -117,7 +122,7 @@ class SetUp:
         if not self.engine.probes or not is_watched(self.run, self.survey, self.hosts):
             return
         if not (yield from ask(kinds.Probe(do="start"))).failed:
-            now = (yield from ask(kinds.Probe(do="baseline", hosts_change=True))).time
+            now = (yield from ask(kinds.Probe(do="baseline", hosts_change=bool(self.machines)))).time
             self.run.record.prober = self.hosts[0]
             self.run.record.times.append({"begin": now, "end": now, "tiers": [], "unavailable": []})
 
@@ -125,9 +130,10 @@ class SetUp:
         """Lets a new host install its packages meanwhile."""
         found: list[Work] = []
         if moved := self.survey.readdressed:
-            found.append(Tasks("address", moved, "follow a change of address"))
+            found.append(Tasks("address", moved, "Following a change of address"))
         if self.is_due:
-            purpose = f"set up {', '.join(self.changed)}" if self.changed else "check the certificates and services"
+            changed = ", ".join(self.changed)
+            purpose = f"Setting up {changed}" if changed else "Checking the certificates and services"
             new = [host for host in self.changed if host in self.survey.empty and not self.run.dry]
             found.append(Tasks("certificates", self.hosts, purpose, {"new": [] if self.run.apart else new}))
         return found
@@ -138,7 +144,7 @@ class SetUp:
             self.compare()
         if self.is_due:
             options = {"changed": self.changed, "systems": [] if self.run.apart else self.changed, "monitors": monitors}
-            return [Tasks("hosts", self.hosts, options=options)]
+            return [Tasks("hosts", self.hosts, options={**options, "machines": self.machines})]
         if (answer := (yield from ask(kinds.PushImages()))).failed:
             self.engine.problem(f"Nothing was changed. {answer.message}")
             yield from self.engine.end_if_failed()
@@ -148,7 +154,7 @@ class SetUp:
         """Asks all hosts which applications they have, for a plan. Validation may have shown that none is left over."""
         if self.engine.only or not self.changed:
             return []
-        return [Tasks("facts", [*self.hosts, *self.survey.others], "look for removed applications")]
+        return [Tasks("facts", [*self.hosts, *self.survey.others], "Looking for removed applications")]
 
     def ask_other_hosts(self) -> list[Work]:
         """Reads the facts of the hosts in no tier. The last application of one may have been removed."""
@@ -188,7 +194,7 @@ class SetUp:
             if entry["offers"] and "settle" in entry["hooks"]:
                 providers.append({"name": name, "role": entry["role"], "host": entry["hosts"][0]})
         options = {"left": survey.leftovers, "gone": gone, "providers": providers}
-        return [Tasks("remove_apps", hosts, "remove applications and their rights", options)]
+        return [Tasks("remove_apps", hosts, "Removing applications and their rights", options)]
 
     def remove_stores(self) -> Calls[None]:
         """Removes the members of stores that have left. While a host has one, every run sets up all hosts."""

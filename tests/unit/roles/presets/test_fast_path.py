@@ -5,7 +5,7 @@ import pytest
 from owner_system import IMAGES, PRESETS, System, deployable, reference
 from plays import write_files
 
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import SYSTEM
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._host.fingerprints import MACHINE, SYSTEM
 
 OWN, SOURCE = "group_vars/all/own.yml", "../source.csv"
 
@@ -40,7 +40,7 @@ def changed_by(tmp_path_factory):
 
     def changed(files):
         after = fingerprints(files)
-        assert set(after) == set(before)
+        assert set(after) - {"wiki"} == set(before)
         return {part for part in before if before[part] != after[part]}
 
     return changed
@@ -53,6 +53,11 @@ def test_only_the_application_is_changed(changed_by, files, expected):
 
 def test_a_setting_of_the_catalog_changes_all_parts(changed_by):
     assert changed_by({OWN: {"api_memory_mib": 900}}) >= {SYSTEM, "edge", "api"}
+
+
+def test_a_further_application_with_a_host_name_leaves_the_machines_alone(changed_by):
+    entry = {"image": reference("api", "2"), "hosts": "ops", "port": 80, "routes": [{"host": "wiki.example.org"}]}
+    assert changed_by({OWN: {"platform_apps": {"wiki": entry}}}) & {SYSTEM, MACHINE} == {SYSTEM}
 
 
 def test_an_entry_whose_image_is_not_locked_yet_leaves_no_fingerprint(tmp_path):

@@ -8,7 +8,8 @@ import pathlib
 import pytest
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import Manifests
-from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import SERVICES, SYSTEM
+from ansible_collections.novacorrente.platform.plugins.module_utils._host import converged
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.converged import MACHINE, SERVICES, SYSTEM
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.load import APP_ROLE
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.tier import with_applications
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import IDENTIFIER, load_roles
@@ -110,6 +111,55 @@ def test_a_route_concerns_the_hosts_only_if_something_there_follows_it(before, a
     assert differing(one, other) == parts and one["edge"] != other["edge"]
 
 
+@pytest.mark.parametrize(
+    ("keys", "values", "is_same"),
+    [
+        ({"port": 80, "routes": [{"host": "wiki.example.org"}]}, {}, True),
+        ({"schedule": "@daily"}, {}, True),
+        ({"uses": ["redis"]}, {}, False),
+        ({}, {"docker_log_max_size": "1m"}, False),
+    ],
+)
+def test_a_further_application_leaves_the_machine_alone_unless_it_reaches_a_service(keys, values, is_same):
+    def machine(apps, **more):
+        groups = {**GROUPS, "edge": ["a"]}
+        found = with_applications(own_sources(), apps, APP_ROLE, groups, {}, "")[0]
+        return inputs(found, groups, {"a": {}, "b": {"platform_apps": apps, **more}}, str, 0)[MACHINE]
+
+    assert (machine(APPS) == machine({**APPS, "wiki": {**APPS["shop"], **keys}}, **values)) == is_same
+
+
+@pytest.mark.parametrize(
+    ("seen", "machines"),
+    [({SYSTEM: "y", MACHINE: "x"}, ["a"]), ({SYSTEM: "y", MACHINE: "y"}, []), ({MACHINE: "x"}, [])],
+    ids=["only applications", "another setting", "drift on the host"],
+)
+def test_which_machines_are_skipped(seen, machines):
+    parts = {name: system(inputs=inputs) for name, inputs in seen.items()}
+    assert skipped(CATALOG, {"a": {SYSTEM: "x", MACHINE: "x"}}, {"a": parts}, "").machines == machines
+
+
+def test_a_schedule_concerns_only_its_job():
+    def with_keys(**keys):
+        values = shop(**keys)
+        found = with_applications(own_sources(), values["platform_apps"], APP_ROLE, GROUPS, {}, "")[0]
+        return inputs(found, GROUPS, {"a": {}, "b": values}, str, 0)
+
+    daily = with_keys(schedule="@daily")
+    assert differing(daily, with_keys(schedule="@hourly", time_zone="America/Sao_Paulo")) == {"shop"}
+    assert differing(daily, with_keys()) == PARTS
+
+
+def test_a_maintenance_page_concerns_only_the_edge():
+    def with_page(is_on):
+        values, groups = shop(port=8000, **HOME, maintenance=is_on), {**GROUPS, "edge": ["a"]}
+        found = with_applications(own_sources(), values["platform_apps"], APP_ROLE, groups, {}, "")[0]
+        return inputs(found, groups, {"a": {}, "b": values}, str, 0)
+
+    one, other = with_page(False), with_page(True)
+    assert differing(one, other) == {"shop"} and one["edge"] != other["edge"]
+
+
 def test_source_files_and_certificates_are_inputs(tmp_path):
     seen, file = [], tmp_path / "hosts" / "b" / "shop.pem"
     file.parent.mkdir(parents=True)
@@ -188,6 +238,17 @@ def test_a_tree_with_drift_is_not_intact(tmp_path, drift):
     changes = {"content": lambda: file.write_text("edited"), "mode": lambda: file.chmod(0o777), "interrupted": lambda: manifests.forget("tree")}
     {**changes, "removed": file.unlink, "unwanted": unwanted.touch, "holds": flag.unlink}[drift]()
     assert manifests.intact() == {"tree": ""}
+
+
+@pytest.mark.parametrize(("jobs", "is_intact"), [([], True), (["report"], False)])
+def test_a_removed_job_does_not_make_the_system_look_changed(tmp_path, monkeypatch, jobs, is_intact):
+    timer = tmp_path / "platform-job-report.timer"
+    timer.touch()
+    Manifests(str(tmp_path)).record("job-report", "request", [str(timer)], [])
+    timer.unlink()
+    monkeypatch.setattr(converged, "own_fact", lambda: {"services": [], "tiers": [], "apps": {}, "jobs": jobs})
+    monkeypatch.setattr(converged.pwd, "getpwall", list)
+    assert bool(converged.Converged(None, str(tmp_path), str(tmp_path)).system()) == is_intact
 
 
 def parts(**values):

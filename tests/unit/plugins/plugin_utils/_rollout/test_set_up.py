@@ -36,6 +36,7 @@ class Case(Platform):
         self.variables.update(given)
         same = [host for host in ALL if host not in changed]
         self.run.record.unchanged = Unchanged(same, services=not changed and not services_due)
+        self.run.record.unchanged.machines = list(given.get("machines", ""))
         self.run.record.outcomes.update({(Subject("web"), "a"): UNCLEAR} if has_failed else {})
         self.engine, self.calls, self.tasks = Engine(self, self.tiers, self.hosts, "a"), [], []
 
@@ -108,6 +109,7 @@ GROWN = {"changed": "abc", "members": {**SERVING, "c": []}}
         ({"changed": "b"}, "hosts", {"changed": ["b"], "systems": ["b"], "monitors": True}),
         ({"changed": "b", "apart": True}, "hosts", {"changed": ["b"], "systems": [], "monitors": True}),
         ({"services_due": True}, "hosts", {"changed": [], "systems": [], "monitors": True}),
+        ({"changed": "ab", "machines": "a"}, "hosts", {"systems": ["a", "b"], "machines": ["b"]}),
         (EMPTY, "hosts", {"changed": ALL, "systems": ALL, "monitors": False}),
         (EMPTY, "services", {"changed": ALL, "is_first": True, "succeeded": True}),
         ({"changed": "b", "has_failed": True}, "services", {"changed": ["b"], "is_first": False, "succeeded": False}),
@@ -202,3 +204,11 @@ def test_the_inventory_is_checked_again_with_a_newer_ca(is_new, inspections):
             made.append(proceeding.send(answer).module)
             answer = answers.get(made[-1], {})
     assert made.count("inspect") == inspections and made[-1] == "findings"
+
+
+@pytest.mark.parametrize(
+    ("members", "unstarted"),
+    [(SERVING, []), ({**SERVING, "a": []}, []), (dict.fromkeys(ALL, ["edge"]), ["web"]), ({"a": ["edge"]}, [])],
+)
+def test_the_probe_waits_for_an_application_unless_all_its_hosts_are_known_to_lack_it(members, unstarted):
+    assert Survey(members).unstarted(catalog_of("three hosts")) == unstarted
