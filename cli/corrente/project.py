@@ -12,6 +12,7 @@ import typing as t
 import click
 
 from corrente.errors import Failure
+from corrente.text import printable
 
 Function = t.TypeVar("Function", bound=t.Callable[..., t.Any])
 
@@ -32,6 +33,10 @@ class Project:
         """A command for this inventory, to be named in a message."""
         choice = f" -e {self.environment}" if len(environments(self.root)) > 1 else ""
         return f"`corrente{choice} {words}`"
+
+    def announce(self, work: str, name: str | None) -> None:
+        """Prints the first line of a command that takes a while, before the inventory is read."""
+        click.echo(printable(f"{work} {f'{name} in ' if name else ''}{self.environment}."), err=True)
 
 
 def find_root() -> pathlib.Path | None:

@@ -43,6 +43,7 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
       corrente deploy
       corrente deploy shop --tag 1.4.3
     """
+    project.announce("Deploying", app)
     inventory = Inventory(project)
     if app:
         inventory.application(app)
@@ -97,6 +98,7 @@ def restart_command(project: Project, name: str) -> None:
     \b
       corrente restart shop
     """
+    project.announce("Restarting", name)
     tier = layout_of(project).tier(name).name
     changes.operate(project, "restart", "rolling_update", tier=tier, platform_restart=name)
 
@@ -111,6 +113,7 @@ def scale_command(project: Project, app: str, count: int) -> None:
     \b
       corrente scale shop 3
     """
+    project.announce("Scaling", app)
     inventory = Inventory(project)
     target = inventory.application(app, "kubernetes").get("kubernetes")
     if isinstance(target, dict) and target.get("autoscale"):

@@ -314,6 +314,8 @@ def rollback_command(project: Project, name: str, to: str | None, point: str | N
         raise Failure("--to does not go with --with-data.", "Name the first rollout to undo with --point.")
     if point is not None and not (point and flags["data"]):
         raise Failure(f"--point is {point!r}.", "Accepted is the name of a recovery point, together with --with-data.")
+    if not flags["data"]:
+        project.announce("Rolling back", name)
     if flags["wait"]:
         click.get_current_context().with_resource(lock.awaited(Inventory(project)))
     children = click.get_current_context().with_resource(Children(Inventory(project)))

@@ -16,7 +16,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driv
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.lock import holder
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.place import Tasks
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.place import purpose_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.report import for_scripts
 from corrente import playbooks
@@ -69,9 +69,8 @@ class DirectRun(contextlib.ExitStack):
 
     def hand_over(self, sequence: str, advice: str, quiet: bool) -> None:
         """Lets the playbook use this run's directory, and its lock."""
-        purposes = [work.purpose for work in self.record.place.handed if isinstance(work, Tasks) and work.purpose]
         if not quiet:
-            self.children.warn(f"Running Ansible to {purposes[0] if purposes else 'run the tasks of a role'}.")
+            self.children.warn(f"{purpose_of(self.record.place.handed)}.")
         record.save(self.record)
         run.note("resumes", True)
         os.environ.update({RUN_DIRECTORY: run_directory(), holder.HELD_BY: str(holder.process(os.getpid()))})

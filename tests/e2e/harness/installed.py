@@ -12,6 +12,9 @@ import projects
 
 from harness import support, user_project
 
+# With this environment ansible-playbook refuses to start.
+WITHOUT_PLAYBOOKS = {"ANSIBLE_FORKS": "0"}
+
 
 class Installed:
     """``ways`` says for each of the project's environments whether its command comes from a `wheel` or from `git`."""

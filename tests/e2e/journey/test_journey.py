@@ -10,8 +10,10 @@ import json
 import re
 
 import pytest
+from plays import write_files
 
 from harness import containerd_store, notes_site, one_host, runner_host, support, visitors
+from harness.installed import WITHOUT_PLAYBOOKS
 from harness.notes_program import BREAK_THE_WRITES, LOSE_THE_PAGES
 
 pytestmark = pytest.mark.long
@@ -63,16 +65,28 @@ def test_the_first_deployment_has_asked_its_routes(journey):
 def test_a_release_of_the_site_and_its_worker(journey):
     version = journey.commit()
     with journey.unnoticed("a release"):
-        shown = journey.said("deploy")
+        shown = journey.said("deploy", **WITHOUT_PLAYBOOKS)
     assert len(shown.splitlines()) <= 12, shown
-    assert "Running Ansible" not in shown and "Failed requests: 0 of" in shown, shown
+    assert "Failed requests: 0 of" in shown, shown
     assert re.search(r"Visitors: [1-9]\d+ requests, 0 with 5xx, 0 with 4xx", shown), shown
     assert (journey.version(), journey.version("worker")) == (version, version)
 
 
 def test_the_plan_needs_no_playbook(journey):
-    done = journey.corrente("plan", "--json")
-    assert json.loads(done.stdout)["plan"]["changes"] == 0 and b"Running Ansible" not in done.stderr, done.stderr
+    done = journey.corrente("plan", "--json", **WITHOUT_PLAYBOOKS)
+    assert json.loads(done.stdout)["plan"]["changes"] == 0, done.stderr
+
+
+def test_the_maintenance_page_is_a_switch_and_outlasts_a_commit_that_changes_no_image(journey):
+    containers = journey.containers()
+    journey.corrente("maintenance", "other", "on", **WITHOUT_PLAYBOOKS)
+    assert (journey.count(0)[0], journey.read(0)[0]) == (503, 200)
+    write_files(journey.directory, {"README.md": "Notes"})
+    journey.machine.commit(journey.directory)
+    shown = journey.said("deploy", **WITHOUT_PLAYBOOKS)
+    assert "Nothing to change" in shown and journey.count(0)[0] == 503, shown
+    journey.corrente("maintenance", "other", "off", **WITHOUT_PLAYBOOKS)
+    assert journey.count(0)[0] == 200 and journey.containers() == containers
 
 
 def test_a_release_that_fails_only_writes_is_rolled_back_by_the_canary(journey):

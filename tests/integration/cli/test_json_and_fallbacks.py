@@ -63,7 +63,7 @@ def test_a_refused_deployment_has_its_document(machine):
 def test_a_plan_by_the_playbook_has_its_document_and_no_recap(machine):
     done = run(machine, "plan", "--json")
     found = json.loads(done.stdout)
-    assert "Running Ansible to check node1." in done.stderr and "PLAY RECAP" not in done.stderr
+    assert "Checking node1." in done.stderr and "PLAY RECAP" not in done.stderr
     assert (found["ok"], found["status"]) == (False, done.returncode) and "unreachable: node1" in found["error"]
 
 

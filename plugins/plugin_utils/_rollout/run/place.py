@@ -14,7 +14,7 @@ from ..steps import steps
 class Tasks:
     """A call that only Ansible can answer: playbooks/internal/tasks/NAME.yml on some hosts, which reads it as `handed`.
 
-    ``purpose`` ends the sentence "Running Ansible to".
+    ``purpose`` tells the user what is being done, as in "Setting up node1".
     """
 
     name: str
@@ -36,6 +36,13 @@ def needs_tasks(turn: Turn) -> bool:
 
 def needs_ansible(work: Work) -> bool:
     return isinstance(work, Tasks) or any(map(needs_tasks, work))
+
+
+def purpose_of(handed: t.Sequence[Work]) -> str:
+    """Says what Ansible is about to do on the hosts."""
+    stated = [work.purpose for work in handed if isinstance(work, Tasks) and work.purpose]
+    members = [turn.who for work in handed if isinstance(work, list) for turn in work]
+    return next(iter(stated), f"Updating {members[0]}" if members else "Configuring the hosts")
 
 
 @dataclasses.dataclass

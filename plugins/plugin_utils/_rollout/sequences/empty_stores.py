@@ -162,7 +162,7 @@ class EmptyStores:
             return []
         if (yield from self.holds(self.inventory()[1], HAS_TIMERS, True)):
             return []
-        return [Tasks("read_backups", self.backup_hosts(), "look for earlier backups")]
+        return [Tasks("read_backups", self.backup_hosts(), "Looking for earlier backups")]
 
     def backup_hosts(self) -> list[str]:
         return [host for host in self.engine.groups.get("backup", ()) if host in self.engine.everybody]

@@ -42,7 +42,7 @@ class Replaced:
 
     def set_aside(self) -> list[Work]:
         tiers = self.returned()
-        return [Tasks("set_aside", list(tiers), "set old members aside", {"tiers": tiers})] if tiers else []
+        return [Tasks("set_aside", list(tiers), "Setting old members aside", {"tiers": tiers})] if tiers else []
 
     def forget(self) -> Calls[None]:
         """Ends the fence of the members that were set aside."""

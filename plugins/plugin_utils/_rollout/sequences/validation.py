@@ -10,7 +10,7 @@ from ..calls.requests import Calls, ask
 from ..engine import Engine, Phase
 from ..run.place import Tasks, Work
 
-LOADING = "load the CA from the hosts"
+LOADING = "Loading the CA from the hosts"
 
 
 @dataclasses.dataclass
@@ -51,9 +51,9 @@ class Validation:
         answer = yield from ask(kinds.Inspect(online=online))
         found: list[Work] = []
         if hosts := answer.unasked:
-            found.append(Tasks("ask_hosts", hosts, f"check {', '.join(hosts)}"))
+            found.append(Tasks("ask_hosts", hosts, f"Checking {', '.join(hosts)}"))
         if (edges := answer.new_address) and self.deploys and not self.engine.run.dry:
-            found.append(Tasks("try_address", edges, "try the virtual address"))
+            found.append(Tasks("try_address", edges, "Trying the virtual address"))
         return found
 
     def evaluate(self) -> Calls[None]:
