@@ -4,8 +4,6 @@
 
 from __future__ import annotations
 
-import hmac
-import json
 import os
 import typing as t
 
@@ -13,18 +11,16 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import digest_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import programs
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import host_files, programs
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import pack, read_extra, read_variable, render_tree, role_path
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import read_extra, read_variable, render_tree, role_path
 
-# Part of each request, so that the module runs once for trees that it wrote before it registered certificates.
-FORMAT = 3
 TREE = {
     "tree": {"type": "str", "default": "files"},
     "name": {"type": "str"},
     "owner": {"type": "str", "default": "root"},
     "group": {"type": "str", "default": "root"},
-    "mode": {"type": "str", "default": "0644"},
+    "mode": {"type": "str", "default": host_files.MODE},
     "modes": {"type": "dict", "default": {}},
     "extra_files": {"type": "list", "elements": "dict", "default": []},
     "files_from": {"type": "str"},
@@ -67,13 +63,9 @@ class ActionModule(ActionBase):
         files = programs.files_of(valid["program"]) if valid["program"] else []
         files += render_tree(self, base, task_vars, mode_of) + read_extra(valid["extra_files"], mode_of)
         files += read_variable(self, valid["files_from"], task_vars, mode_of)
-        for name in ("mode", "modes", "extra_files", "files_from", "program"):
-            args.pop(name, None)
         args.setdefault("name", os.path.basename(role_path(self)))
-        key = str(self._templar.template(task_vars.get("platform_ca_passphrase", ""))).encode()
-        given = json.dumps([FORMAT, args, [(item.path, item.mode, item.digest) for item in files]], sort_keys=True)
-        args.update(payload=pack(files), request=hmac.new(key, given.encode(), "sha256").hexdigest())
-        return args
+        key = str(self._templar.template(task_vars.get("platform_ca_passphrase", "")))
+        return host_files.options_of(args, files, key)
 
     def _is_intact(self, name: str, request: str, task_vars: dict[str, t.Any]) -> bool:
         """Whether the inspection has found this very tree on the host. That holds for the first task of a run that writes the tree."""

@@ -17,7 +17,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import with_hostvars
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import on_host
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.inventory.inputs import Inputs
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Turn, Values
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Plan, Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import maintenance
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.place import Tasks
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import calls, measured_canary
@@ -48,20 +48,16 @@ class Questions(Inputs):
         """What the engine has handed to Ansible, as playbooks/internal/tasks/work.yml reads it."""
         tasks = [work for work in self.run.record.place.handed if isinstance(work, Tasks)]
         found: list[Values] = [{"name": each.name, "hosts": each.hosts, **each.options} for each in tasks]
-        taken = [by_ansible.together_as_json(work) for work in self.run.record.place.handed if isinstance(work, list)]
+        handed = [turn for work in self.run.record.place.handed if isinstance(work, list) for turn in work]
+        taken = list(map(by_ansible.as_json, handed))
         return found or [{"name": "turns", "hosts": self.managed, "turns": taken}]
-
-    def is_due(self) -> bool:
-        planned = self.raw["rollout_planned"]["turns"].values()
-        return all(turns.is_due(self.run, Turn.from_dict(turn)) for turn in planned)
 
     def ask_steps(self, resumes: bool) -> list[Values]:
         """What this host has to do in the turn, or in the rest of it, if nothing fails."""
-        planned = self.raw["rollout_planned"]
-        if not resumes and (self.host not in planned["turns"] or not self.is_due()):
+        if not resumes and (self.host not in self.turn.hosts or not turns.is_due(self.run, self.turn)):
             return []
         results = by_ansible.results_of(self.host) if resumes else []
-        return by_ansible.items_of(self.turn, self.host, results, planned["title"], planned["shared"])
+        return by_ansible.items_of(self.turn, self.host, results)
 
     def ask_question(self) -> Values:
         return calls.question(self.at, self)

@@ -376,6 +376,11 @@ capped_cpus:
   returned: when O(state=staged)
   type: int
   version_added: 0.6.0
+available_mib:
+  description: The host's available memory. It decides how many applications may have two releases there at a time.
+  returned: when O(state=staged), and when O(state=reported) for a member that has a release
+  type: int
+  version_added: 0.7.0
 only_scales:
   description: Whether the release of an application differs from the current one only in the number of its containers.
   returned: when O(state=staged)

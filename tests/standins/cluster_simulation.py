@@ -66,7 +66,7 @@ class HostContext:
     def __init__(self, platform, host):
         self.platform, self.host = platform, host
         self.run, self.variables, self.application = platform.run, platform.variables, platform.application
-        self.origin, self.flag = platform.origin, platform.flag
+        self.origin, self.flag, self.job_timer = platform.origin, platform.flag, platform.job_timer
         self.role_values = {**ROLE_VALUES, "__platform_ip": host}
 
     @property

@@ -104,6 +104,7 @@ class Member:
         slots = {"slot": self.here.slot if self.starts_first else "", "starts_first": self.starts_first}
         found = {"state": state, "reasons": list(map(str, reasons)), "release": release, "current": self.here.release}
         found["release_images"] = self.history()["release_images"]
+        found["available_mib"] = 4096
         return {**found, **slots, "proven": self.known_good, **more}
 
     def slot_for(self, release):

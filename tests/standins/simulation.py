@@ -97,6 +97,9 @@ class Platform:
     def application(self, name):
         return calls.Application(dict.fromkeys(self.tiers[name]["hosts"], "192.0.2.1"), 30, 60, False, {})
 
+    def job_timer(self, tier):
+        return calls.Call("files", {"name": f"job-{tier}"})
+
     def staging(self, tier, _host):
         return [calls.Call("release", {"state": "staged", "tier": tier, "release": self.release})]
 

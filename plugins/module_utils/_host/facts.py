@@ -27,16 +27,6 @@ def parse_os_release(text: str) -> dict[str, str]:
     return values
 
 
-def parse_meminfo(text: str) -> dict[str, int]:
-    """Sizes of /proc/meminfo in KiB."""
-    values = {}
-    for line in text.splitlines():
-        match = re.match(r"^(\w+):\s+(\d+)", line)
-        if match:
-            values[match.group(1)] = int(match.group(2))
-    return values
-
-
 @dataclasses.dataclass(frozen=True)
 class Listener:
     """A listening TCP socket."""

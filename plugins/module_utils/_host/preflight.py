@@ -17,6 +17,7 @@ import typing as t
 
 from .._base.docker import CONTAINERD_CONFIG, engine_answer, engine_directories
 from .._base.files import text_of
+from .._base.memory import memory_mib
 from .._base.processors import processors
 from .checks import (
     SUPPORTED,
@@ -45,7 +46,6 @@ from .facts import (
     other_firewalls,
     parse_listeners,
     parse_local_addresses,
-    parse_meminfo,
     parse_os_release,
     space_of,
     space_of_images,
@@ -77,7 +77,6 @@ def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     """Read the host and check it. Returns findings and facts."""
     release = parse_os_release(text_of("/etc/os-release"))
     machine = os.uname()
-    memory = parse_meminfo(text_of("/proc/meminfo"))
     listeners = parse_listeners(text_of("/proc/net/tcp")) + parse_listeners(text_of("/proc/net/tcp6"))
     numbers = {int(port["port"]) for port in wanted.ports}
     taken = [listener for listener in listeners if listener.port in numbers]
@@ -87,7 +86,7 @@ def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
     spaces = [space_of(path) for path in dict.fromkeys([*wanted.directories, *stores])]
     kernel = {"overlay": has_overlay(machine.release), "nf_tables": has_nf_tables()}
     init = text_of("/proc/1/comm").strip()
-    total_mib = memory.get("MemTotal", 0) // 1024
+    total_mib = memory_mib("MemTotal")
 
     findings = check_user(os.geteuid())
     findings += check_os(release, wanted.supported)
@@ -114,7 +113,7 @@ def poll(wanted: Wanted) -> tuple[list[Finding], dict[str, t.Any]]:
         "python": platform.python_version(),
         "init": init,
         "memory_mib": total_mib,
-        "memory_available_mib": memory.get("MemAvailable", 0) // 1024,
+        "memory_available_mib": memory_mib("MemAvailable"),
         "addresses": sorted(addresses),
         "disks": [{"path": item.path, "mount": item.mount, "free_gib": round(item.free_gib, 1), "free_inodes": item.inodes} for item in spaces],
         "ports": [{"port": item.port, "address": item.address, "holder": str(holders.get(item.inode, "unknown"))} for item in taken],

@@ -13,6 +13,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.memory import memory_mib
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.parallel import together
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.processors import capped, processors
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.tree import (
@@ -144,6 +145,7 @@ class Release:
             "unfinished": seen.switched_from is not None,
             "slot_to_drain": slot_to_drain(wanted, seen),
             "only_scales": scales,
+            "available_mib": memory_mib("MemAvailable"),
             "capped_cpus": processors() if files != given else 0,
             "version": version_in(images, there),
             "current_version": self.version_of(current, there),
@@ -300,6 +302,7 @@ class Release:
         for name in versions:
             slots[name] = slot_to_drain(Wanted(name, self.releases.recorded(name).get("services", [])), seen)
         releases = {"release_images": self.releases.images(), "slots_to_drain": slots}
+        answer["available_mib"] = memory_mib("MemAvailable")
         behind = bool(self.fence.cause())
         return {**answer, **between, "proven": known_good, "kept": kept, "behind": behind, **releases}
 

@@ -281,18 +281,22 @@ class Engine:
                 return []
         reading = []
         for host in [host for host in self.hosts if host not in self.gone]:
-            waiting = iter([tier for tier in due if tier not in by_role])
+            own = [tier for tier in due if tier not in by_role]
+            # The edge's release is checked in containers. The others are rendered meanwhile.
+            edges = [tier for tier in own if self.tiers[tier]["kind"] == "edge" and not survey.is_first]
+            waiting = iter([tier for tier in own if tier not in edges])
+            reading += [self.read_members(host, edges, self.staging)] if edges else []
             # While nothing is served, a host pulls the images of two tiers at a time.
             reading += [self.read_members(host, waiting, self.staging) for _lane in range(1 + survey.is_first)]
         # The probe starts meanwhile, if all that it will ask for is served already.
         if due and not by_role and all(map(survey.has_member, due)):
             reading.append(self.start_probe_early())
         yield Together(reading)
-        own: dict[str, list[Json]] = {}
+        handed: dict[str, list[Json]] = {}
         for tier in by_role:
             for host in self.run.present(tier):
-                own.setdefault(host, []).append(release.step(Step, self.tiers[tier]).as_dict())
-        return [Tasks("stage", list(own), f"stage {', '.join(by_role)}", {"steps": own})] if own else []
+                handed.setdefault(host, []).append(release.step(Step, self.tiers[tier]).as_dict())
+        return [Tasks("stage", list(handed), f"Staging {', '.join(by_role)}", {"steps": handed})] if handed else []
 
     def needs_role(self, tier: str, survey: Survey) -> bool:
         """Tells whether a tier is staged by its role. A service's release depends on what its hosts have."""
@@ -355,12 +359,12 @@ class Engine:
         if not any(entry["update"]["tested"] for entry in self.tiers.values()):
             return []
         due = release_tests.due(self.tiers, self.platform.context(self.keeper).reported)
-        return [Tasks("release_tests", self.everybody, "test the release", {"due": due})] if due else []
+        return [Tasks("release_tests", self.everybody, "Testing the release", {"due": due})] if due else []
 
     def ask_hooks(self) -> list[Work]:
         """Hands over the plan's questions that have task files: the gate of a cluster, and who leads."""
         own = by_ansible.questions(self.tiers, self.platform.context(self.keeper).reported)
-        return [Tasks("ask_hooks", list(own), "check the clusters that will change", {"steps": own})] if own else []
+        return [Tasks("ask_hooks", list(own), "Checking the clusters that will change", {"steps": own})] if own else []
 
     def decide(self) -> Calls[None]:
         """Asks the gates, and makes the plan."""

@@ -118,6 +118,7 @@ class Entry(t.TypedDict):
     role: str
     prefix: str
     order: int
+    memory_mib: int
     hosts: list[str]
     hooks: list[str]
     calls: list[str]
@@ -166,6 +167,7 @@ class Staged(t.TypedDict, total=False):
     slots_to_drain: dict[str, str]
     unfinished: bool
     only_scales: bool
+    available_mib: int
     # On Kubernetes: its pods still admit other clients than the edge.
     unrestricted: bool
 

@@ -15,6 +15,14 @@ __app_hints:
   operation not permitted|\bEPERM\b: >-
     The container has no capabilities: set the key user: root for those that a root user commonly needs, or list them in capabilities.
 
+__app_timer_options:
+  name: job-{{ tier }}
+  program: job
+  files_from: __app_job_files
+  reactions:
+    - paths: [^/etc/]
+      command: [/usr/local/lib/platform/platform-job, enable, "{{ tier }}"]
+      holds: [systemctl, is-active, --quiet, "platform-job-{{ tier }}.timer"]
 __app_job_files: >-
   {{ {'etc/systemd/system/platform-job-' ~ tier ~ '.service': lookup('ansible.builtin.template', 'units/job.service.j2'),
       'etc/systemd/system/platform-job-' ~ tier ~ '.timer': lookup('ansible.builtin.template', 'units/job.timer.j2'),

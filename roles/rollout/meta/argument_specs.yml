@@ -63,8 +63,8 @@ argument_specs:
         default: true
       rollout_parallel:
         description: >-
-          Whether applications with the same C(order) are updated at the same time, each on another host, whether
-          the members after a canary change together, and whether new tiers start together. A canary is always alone.
+          Whether independent applications are updated at the same time, whether the members after a canary change
+          together, and whether new tiers start together.
         type: bool
         default: true
       rollout_reports:

@@ -5,7 +5,7 @@
   ansible.builtin.import_tasks: steps.yml
   # What hooks can read. A tier named by -e overrides `tier`, so this role uses `rollout_tier`.
   vars:
-    rollout_tier: "{{ rollout_do.tier | default(rollout_planned.turns[inventory_hostname].tier) }}"
+    rollout_tier: "{{ rollout_do.tier | default(rollout_planned.turn.tier) }}"
     tier: "{{ rollout_tier }}"
     rollout_step: "{{ rollout_do.step }}"
     rollout_steps: "{{ rollout.plan.tiers[rollout_tier] }}"

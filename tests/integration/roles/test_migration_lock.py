@@ -28,7 +28,7 @@ def test_the_turn_of_a_migration(tmp_path, meanwhile, keeper, told):
     run = simulation.Attempt(World(simulation.catalog_of("one host"), []), 0).run("new")
     # As before that run.
     run.desired.apps["web"].set = "run-0002"
-    planned = by_ansible.together_as_json(turns.forward(run, configures=False)[0])
+    planned = by_ansible.as_json(turns.forward(run, configures=False)[0][0])
     rollout = {**run.record.rollout, "keeper": keeper, "lock_hosts": {keeper: str(tmp_path)}}
     variables = {
         **HERE,

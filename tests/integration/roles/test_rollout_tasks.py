@@ -64,7 +64,7 @@ def play(tmp_path: pathlib.Path) -> Play:
 def canary(hosts: t.Sequence[str], own_role: str = "team.api") -> dict[str, t.Any]:
     """The canary of an API with task files, on members that have just started their new release in slot b."""
     step = steps.MeasuredCanary(tier="api", role=own_role, prefix="api", step="canary", hook="gate", phase="after")
-    planned = by_ansible.together_as_json([turns.turn(model.CHORE, "api", hosts, [steps.Switch(tier="api"), step])])
+    planned = by_ansible.as_json(turns.turn(model.CHORE, "api", hosts, [steps.Switch(tier="api"), step]))
     role = {"name": "novacorrente.platform.rollout", "tasks_from": "canary.yml", "rolespec_validate": False}
     given = {"rollout_do": {**by_ansible.item_of(step, "api"), "position": 2}, "rollout_planned": planned}
     return {"block": [{"switched": {}}, {"ansible.builtin.include_role": role, "vars": given}]}
@@ -73,7 +73,7 @@ def canary(hosts: t.Sequence[str], own_role: str = "team.api") -> dict[str, t.An
 def silenced(ends: bool) -> dict[str, t.Any]:
     """A turn that makes a silence, and maybe ends it."""
     made = turns.turn(model.CHORE, "api", ["app1"], [steps.Silence(tier="api", state="made")])
-    planned = by_ansible.together_as_json([made if ends else dataclasses.replace(made, always=[])])
+    planned = by_ansible.as_json(made if ends else dataclasses.replace(made, always=[]))
     role = {"name": "novacorrente.platform.rollout", "tasks_from": "turn.yml", "rolespec_validate": False}
     return {"ansible.builtin.include_role": role, "vars": {"rollout_planned": planned}}
 

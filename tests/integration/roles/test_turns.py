@@ -70,12 +70,12 @@ def collection_with_stand_ins(folder):
     return folder
 
 
-def platform(home, tiers, roles, plays, shared_role=""):
+def platform(home, tiers, roles, plays):
     """`tiers` has the hosts of each tier with their variables."""
     files = {"library/called.py": MODULE, "library/gate.py": MODULE, **roles}
     variables = {
         **HERE,
-        "platform_extra_tiers": {name: str(home / "roles" / (shared_role or name)) for name in tiers},
+        "platform_extra_tiers": {name: str(home / "roles" / name) for name in tiers},
         "platform_root": f"{home}/{{{{ inventory_hostname }}}}",
         "platform_module_cache": False,
         "rollout": {"run": "r", "started": 1, "keeper": "localhost", "keeper_root": "/nowhere"},
@@ -134,20 +134,6 @@ def broken_engine(home):
     platform(home, {"web": hosts, "jobs": hosts}, roles, imports("staging", "maintenance", "closing"))
 
 
-def parallel_apps(home):
-    """Two tiers share a role and their hosts, as applications do. The second member of `shop` fails."""
-    staged = {**STAGED, "starts_first": True}
-    fails = "{{ tier == 'shop' and inventory_hostname == 'one' and rollout_step | default('') == 'gate after' and not rollout_goes_back }}"
-    passed = {"verdict": "pass", "margin": 1}
-    hooks = {
-        "main": [{"ansible.builtin.set_fact": {"blog_release": staged, "shop_release": staged}}],
-        "gate": [call("gate", "gate", fails=fails), {"ansible.builtin.set_fact": {"blog_gate": passed, "shop_gate": passed}}],
-    }
-    roles = role("blog", {"order": 50, "update": {"canary": True}}, drain=[call("drain")], canary=[call("canary")], **hooks)
-    hosts = {"one": {}, "two": {}}
-    platform(home, {"blog": hosts, "shop": hosts}, roles, imports("staging", "rolling", "closing"), shared_role="blog")
-
-
 @dataclasses.dataclass
 class Run:
     shown: str
@@ -170,7 +156,7 @@ def runs(tmp_path_factory):
     """All scenarios, run at the same time."""
     started, found = {}, {}
     collections = collection_with_stand_ins(tmp_path_factory.mktemp("collections", numbered=False))
-    for scenario in (bad_canary, lost_hosts, broken_engine, parallel_apps):
+    for scenario in (bad_canary, lost_hosts, broken_engine):
         home = tmp_path_factory.mktemp(scenario.__name__)
         scenario(home)
         started[scenario.__name__] = (
@@ -208,17 +194,6 @@ def test_one_play_walks_the_tiers_and_a_bad_canary_rolls_all_of_them_back(runs):
     ], run.shown
     back = [f"{who} was rolled back to release old." for who in ("web on one", "store on one", "store on two")]
     assert run.findings == ["web on one: slow", *back, "The migration of web may have changed the data."]
-
-
-def test_applications_share_their_time_but_for_the_canaries_and_a_failure_rolls_both_back(runs):
-    run = runs["parallel_apps"]
-    story = run.story()
-    canary = ("active new", "gate after", "drain", "canary", "retired")
-    assert story[:10] == [f"{who} {step}" for who in ("one blog", "two shop") for step in canary], run.shown
-    assert [set(story[10:12]), set(story[12:14])] == [{f"two blog {step}", f"one shop {step}"} for step in ("active new", "gate after")]
-    back = ["shop on one", "blog on one", "shop on two", "blog on two"]
-    assert sorted(run.findings) == sorted(["shop on one: slow", *(f"{who} was rolled back to release old." for who in back)])
-    assert {(each["tier"], each["member"]) for each in run.events if each["step"] == "switch"} == {(t, h) for t in ("blog", "shop") for h in ("one", "two")}
 
 
 def test_gates_and_hooks_get_what_they_need(runs):

@@ -102,7 +102,7 @@ class Inputs(Variables):
     @functools.cached_property
     def turn(self) -> Turn:
         """The loop's variable has no templates."""
-        return Turn.from_dict(plain(self.raw["rollout_planned"]["turns"][self.host]))
+        return Turn.from_dict(plain(self.raw["rollout_planned"]["turn"]))
 
     @functools.cached_property
     def results(self) -> list[Values]:
@@ -192,6 +192,9 @@ class Inputs(Variables):
 
     def app_staging(self, tier: str) -> calls.Call:
         return staging.of_application(self.role("app", tier=tier), tier)
+
+    def job_timer(self, tier: str) -> calls.Call:
+        return staging.timer(self.role("app", tier=tier))
 
     def tier_staging(self, tier: str, variables: Values) -> calls.Call:
         """A release keeps the accounts of removed applications, which the host's own facts list."""

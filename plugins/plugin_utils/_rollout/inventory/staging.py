@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Renders the release of a member, and makes the call that stages it."""
+"""Renders the release of a member, and makes the call that stages it. The same for a job's timer."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import time
 from ansible.errors import AnsibleError
 
 from ..._apps.inventory import Applications
+from ..._base import host_files, programs
 from ..._base.options import typed_variables
 from ..._base.release_files import mode_of, rendered
 from ..._base.render import files_of
@@ -48,6 +49,14 @@ def of_service(role: Role, tier: str) -> StageRelease:
     options = role.value(f"__{tier}_release_options")
     files = role.value(options.pop("files_from")) if "files_from" in options else {}
     return staging(role, tier, options, files, {})
+
+
+def timer(role: Role) -> Call:
+    """Returns the call that schedules a job. ``role`` is the role app."""
+    options = role.value("__app_timer_options")
+    own = files_of(role.value(options["files_from"]), lambda _path: host_files.MODE)
+    files = [*programs.files_of(options["program"]), *own]
+    return Call("files", host_files.options_of(options, files, str(role.value("platform_ca_passphrase"))))
 
 
 def checks(role: Role, tier: str) -> list[Call]:

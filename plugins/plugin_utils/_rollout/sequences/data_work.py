@@ -112,21 +112,21 @@ class DataWork:
         if not operation:
             return []
         yield from self.reconciler.observe()
-        found = []
+        own: dict[str, list[Turn]] = {}
         waiting = run.held(operation.apps if not self.stores.options.recovers else ()) + run.desired.held
         for name, entry in run.catalog.items():
             if name not in (*operation.apps, *operation.restarts) or name in waiting:
                 continue
             run.record.checked = [*(run.record.checked or ()), name]
             if entry["remote"]:
-                found += yield from self.start_in_cluster(name, operation)
+                own[name] = yield from self.start_in_cluster(name, operation)
                 continue
             releases = restarts.releases_to_start(run, name)
             for host, release in releases.items():
                 self.engine.platform.note(host, {f"{entry['prefix']}_release": {"state": NEW, "release": release}})
             hosts = [host for host in releases if restarts.has_to_start(run, operation, name, host)]
-            found += restarts.on_hosts(entry, operation, hosts)
-        return [[turn] for turn in found]
+            own[name] = restarts.on_hosts(entry, operation, hosts)
+        return restarts.in_order(run, own, operation.apps if self.engine.in_parallel else ())
 
     def start_in_cluster(self, name: str, operation: Operation) -> Calls[list[Turn]]:
         entry = self.run.catalog[name]

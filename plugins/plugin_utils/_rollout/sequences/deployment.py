@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ..engine import Engine, Phase
+from ..engine import Engine, Phase, at_once
 from .ending import Ending
 from .migration import migrate
 from .replaced import Replaced
@@ -59,8 +59,9 @@ def one_tier(engine: Engine, guards: t.Sequence[Phase] = ()) -> list[Phase]:
 
 def rollback(engine: Engine) -> list[Phase]:
     """Returns to a kept release set, by default the last known good one that differs from what runs."""
-    rollout: list[Phase] = [engine.recall, engine.ask_hooks, *engine.deciding(), *engine.rolling(), engine.recall_tests]
-    return [*opening(engine), *rollout, *Ending(engine).phases()]
+    rollout: list[Phase] = [engine.recall, engine.ask_hooks, *engine.deciding(), *engine.rolling()]
+    ending = Ending(engine)
+    return [*opening(engine), *rollout, *ending.recording(), lambda: at_once([engine.recall_tests(), ending.close()])]
 
 
 def plan(engine: Engine, inspects: bool = False) -> list[Phase]:

@@ -16,8 +16,11 @@ class Ending:
     engine: Engine
 
     def phases(self, deploys: bool = False) -> list[Phase]:
-        close = self.close_deployment if deploys else self.close
-        return [self.engine.finish, lambda: self.store_secrets(deploys), self.record_update, close]
+        return [*self.recording(deploys), self.close_deployment if deploys else self.close]
+
+    def recording(self, deploys: bool = False) -> list[Phase]:
+        """Lists the phases that come before the release of the lock."""
+        return [self.engine.finish, lambda: self.store_secrets(deploys), self.record_update]
 
     def store_secrets(self, is_required: bool, with_records: bool = False) -> Calls[None]:
         """Updates the escrow, with the hosts' records if members have changed, and then the hosts' copies of the CA."""

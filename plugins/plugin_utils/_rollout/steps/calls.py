@@ -56,6 +56,8 @@ def of(at: HostStep, context: Context) -> t.Sequence[Call]:
             return [app_command(at, step.key, context)]
         case steps.SmokeTest():
             return [app_command(at, "smoke_test", context)]
+        case steps.Configure():
+            return [context.job_timer(step.tier)]
         case steps.AfterMigration():
             return after_migration(step, run)
         case steps.Silence():

@@ -99,6 +99,9 @@ class Context(t.Protocol):
     def role_value(self, tier: str, name: str, **variables: object) -> t.Any:
         """Returns a variable as the tier's role has it with further ``variables``. Raises Unresolved."""
 
+    def job_timer(self, tier: str) -> Call:
+        """Returns the call that schedules a job on this host. Raises Unresolved."""
+
     def tier_staging(self, tier: str, variables: Json) -> Call:
         """Returns the call that stages the release of one of the collection's own tiers. Raises Unresolved."""
 

@@ -18,7 +18,6 @@ from ..planning.members import Reported
 from ..steps import steps
 from ..steps.steps import Step
 from . import turns
-from .parallel import Turns
 from .release import Taker
 
 
@@ -60,13 +59,11 @@ def item_of(step: Step, who: str) -> dict[str, object]:
     return found
 
 
-def items_of(turn: Turn, host: str, results: t.Sequence[Json], who: str, shared: bool) -> list[Json]:
-    """Returns the steps to loop over. ``shared`` ones name no tier: Ansible shares an include only for equal items."""
+def items_of(turn: Turn, host: str, results: t.Sequence[Json]) -> list[Json]:
+    """Returns the steps to loop over."""
     found: list[Json] = []
     for position, at in enumerate(remaining(turn, host, results), len(results)):
-        item = item_of(at.step, f"{turn.who}, rollback" if at.turn.way == REVERT else turn.who if results else who)
-        if shared and not results and item["tier"]:
-            del item["tier"], item["prefix"]
+        item = item_of(at.step, f"{turn.who}, rollback" if at.turn.way == REVERT else turn.who)
         found.append({**item, "position": position, "back": at.turn.goes_back})
     return found
 
@@ -80,12 +77,9 @@ def questions(catalog: t.Mapping[str, Entry], reported: Reported) -> dict[str, l
     return found
 
 
-def together_as_json(together: Turns) -> Json:
-    """Returns turns that run at the same time as JSON. `turns` has each host's own."""
-    own = {}
-    for turn in together:
-        own.update(dict.fromkeys(turn.hosts, turn.as_dict()))
-    return {"turns": own, "title": "; ".join(turn.who for turn in together), "shared": len(together) > 1}
+def as_json(turn: Turn) -> Json:
+    """Returns the variable `rollout_planned`."""
+    return {"turn": turn.as_dict(), "title": turn.who}
 
 
 def path_of(host: str) -> str:

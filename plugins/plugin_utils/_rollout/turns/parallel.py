@@ -1,22 +1,25 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Decides which members of different tiers are updated at the same time. Pure.
+"""Decides which tiers are updated at the same time. Pure.
 
-Ansible runs a task on all hosts of a play before it begins the next. So turns can share their time only if they have
-the same steps, on different hosts. New tiers need no task files and serve nobody yet, so they may share a host.
+Only turns that the engine takes by itself share their time. Ansible runs a task on all hosts before it begins the next.
 """
 
 from __future__ import annotations
 
-import dataclasses
-import itertools
+import collections
 import typing as t
 
+from ..._apps.tier import ROLE
 from ..._catalog.sources import COLLECTION
-from ..model import CLUSTER, START, Entry, Turn
-from ..steps.steps import Step, is_canary
+from ..model import CLUSTER, MEMBER, RESTART, START, Entry, Turn
+from ..run.place import needs_tasks
+from ..run.state import Run
+from ..steps.steps import Switch
 
 # Turns that are taken at the same time, except that those of one tier follow each other.
 Turns = list[Turn]
+# More applications than these would slow each other's start, and the visitors' requests.
+MOST_AT_ONCE = 4
 
 
 def independent(entries: t.Iterable[Entry], new: t.Container[str] = ()) -> list[list[str]]:
@@ -43,54 +46,52 @@ def independent(entries: t.Iterable[Entry], new: t.Container[str] = ()) -> list[
     return [[entry["name"] for entry in group] for group in groups]
 
 
-def started_together(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turns]:
-    """Orders the turns of independent new tiers. They start and are checked together, and migrate one at a time."""
+def may_share(turn: Turn) -> bool:
+    """Tells whether a turn starts or checks members. Migrations and other commands on the data are alone."""
+    starts = turn.kind == RESTART and any(isinstance(step, Switch) for step in turn.steps)
+    return (starts or turn.kind in (START, MEMBER, CLUSTER)) and not needs_tasks(turn)
+
+
+def side_by_side(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turns]:
+    """Orders the turns of independent tiers. Each keeps the order of its own, and shares one stretch of them."""
     before: list[Turns] = []
     shared: Turns = []
     after: list[Turns] = []
     for turns in tiers:
-        alone = before
-        for turn in turns:
-            if turn.kind in (START, CLUSTER):
-                shared.append(turn)
-                alone = after
-            else:
-                alone.append([turn])
-    return [*before, shared, *after]
+        begin = next((place for place, turn in enumerate(turns) if may_share(turn)), len(turns))
+        end = next((place for place in range(begin, len(turns)) if not may_share(turns[place])), len(turns))
+        before += [[turn] for turn in turns[:begin]]
+        shared += turns[begin:end]
+        after += [[turn] for turn in turns[end:]]
+    return [*before, *filter(None, [shared]), *after]
 
 
-def may_share(turn: Turn) -> bool:
-    """Tells whether the old release keeps serving in the turn. A canary is alone, so that a bad one never waits."""
-    return turn.replaces and not any(map(is_canary, turn.steps))
+def second_releases(run: Run, turns: t.Iterable[Turn]) -> collections.Counter[str]:
+    """Returns by host the memory in MiB that a tier may need beside its old release. No host's size provides for it."""
+    members = [(turn.tier, host) for turn in turns if turn.kind == MEMBER and turn.replaces for host in turn.hosts]
+    return collections.Counter({host: run.catalog[tier]["memory_mib"] for tier, host in members})
 
 
-def anonymous(steps: t.Iterable[Step]) -> list[Step]:
-    """Returns the steps without what differs between two tiers with one role."""
-    return [dataclasses.replace(step, tier="", prefix="") for step in steps]
+def waves(run: Run, own: t.Mapping[str, t.Sequence[Turn]]) -> list[list[str]]:
+    """Divides independent tiers into those that go together: a few applications, if the hosts have the memory."""
+    found: list[list[str]] = []
+    needed: collections.Counter[str] = collections.Counter()
+    for tier in [tier for tier in own if own[tier]]:
+        wave, more = found[-1] if found else [], second_releases(run, own[tier])
+        fits = all(needed[host] + more[host] <= run.staged(tier, host).get("available_mib", 0) for host in more)
+        are_applications = all(run.catalog[name]["role"] == ROLE for name in (*wave, tier))
+        if 0 < len(wave) < MOST_AT_ONCE and are_applications and fits:
+            wave.append(tier)
+            needed += more
+        else:
+            found.append([tier])
+            needed = more
+    return found
 
 
-def fits(turn: Turn, other: Turn) -> bool:
-    return anonymous(turn.steps) == anonymous(other.steps) and not set(turn.hosts) & set(other.hosts)
-
-
-def next_together(queues: t.Sequence[list[Turn]]) -> Turns:
-    """Takes its turns from the queues. What has to be alone comes as early as it can."""
-    for queue in queues:
-        if not may_share(queue[0]):
-            return [queue.pop(0)]
-    chosen: Turns = []
-    for queue in queues:
-        if all(fits(queue[0], other) for other in chosen):
-            chosen.append(queue.pop(0))
-    return chosen
-
-
-def interleaved(tiers: t.Iterable[t.Sequence[Turn]]) -> list[Turns]:
-    """Returns the turns of independent tiers. Each tier keeps the order of its own."""
-    queues = [list(turns) for turns in tiers]
-    if sum(any(map(may_share, queue)) for queue in queues) < 2:
-        return [[turn] for turn in itertools.chain(*queues)]
+def arranged(run: Run, own: t.Mapping[str, t.Sequence[Turn]]) -> list[Turns]:
+    """Orders the turns of independent tiers that have members already."""
     found = []
-    while queues := [queue for queue in queues if queue]:
-        found.append(next_together(queues))
+    for wave in waves(run, own):
+        found += side_by_side(own[tier] for tier in wave) if len(wave) > 1 else [[turn] for turn in own[wave[0]]]
     return found

@@ -25,7 +25,7 @@ from .outcome import Decision, Failure
 # What a canary is compared with: the members that are still to come, or the old release beside it.
 PEERS, LOCAL = "peers", "local"
 # The steps of an application on hosts for which the engine makes the calls.
-CALLED = (steps.Gate, steps.Drain, steps.Undrain, steps.Migrate)
+CALLED = (steps.Gate, steps.Drain, steps.Undrain, steps.Migrate, steps.Configure)
 
 Kind = t.TypeVar("Kind", bound=Step)
 P = t.ParamSpec("P")
@@ -129,7 +129,7 @@ def member_steps(
         emptied = hook(steps.Drain, entry, slot=slot)
         starting = [*emptied, *starting, *hook(steps.Undrain, entry, slot=slot, old_only=True)]
 
-    # A rollback: the bad release leaves the traffic as soon as the old one is healthy, and stops once that has lasted.
+    # A rollback: the bad release leaves the traffic as soon as the old one answers, and stops once that is ready.
     if way in (OLDER, BACK) and drain:
         return [lock, *starting, *first_answer, *drain, *gate, retire(entry), *undrain]
 

@@ -12,7 +12,7 @@ from ..model import OLDER, RESTART, Entry, Part, Subject, Turn
 from ..run.state import DONE, Run
 from ..steps import steps
 from ..steps.steps import Step
-from . import release
+from . import parallel, release
 
 
 def turn(tier: str, part: Part, hosts: t.Iterable[str], taken: list[Step], always: t.Sequence[Step] = ()) -> Turn:
@@ -106,6 +106,15 @@ def on_hosts(entry: Entry, operation: Operation, hosts: t.Sequence[str]) -> list
     taken = [switch, *gate, release.retire(entry)]
     groups = [[host] for host in hosts] if is_serving else [hosts]
     return found + [turn(name, Part.RESTARTED, together, taken) for together in groups if together]
+
+
+def in_order(run: Run, own: t.Mapping[str, list[Turn]], stopped: t.Container[str]) -> list[parallel.Turns]:
+    """Orders the turns that start applications. Those that are ``stopped`` and independent start together."""
+    found = []
+    for group in parallel.independent(run.catalog[name] for name in own):
+        found += parallel.arranged(run, {name: own[name] for name in group if name in stopped})
+        found += [[each] for name in group if name not in stopped for each in own[name]]
+    return found
 
 
 def in_cluster(entry: Entry, operation: Operation, host: str) -> list[Turn]:

@@ -129,7 +129,9 @@ def member_turns(run: Run, tier: str, staged: Members, way: str, together: bool)
         compares = is_first and PAGES in entry["hooks"]
         taken = release.member_steps(entry, told, way, together or is_down(planned), canary, compares)
         lasting = not groups and way == FORWARD and has_unwatched(run, tier, staged)
-        brief = not together and (is_watched or (way == FORWARD and canary == release.PEERS))
+        # An application's earlier release has passed its gates, so a rollback waits only until it is ready.
+        returns = way != FORWARD and entry["role"] == ROLE
+        brief = not together and (is_watched or returns or (way == FORWARD and canary == release.PEERS))
         taken = with_gate_times(taken, lasting, brief)
         has_room = is_watched and groups and len(groups[-1][1]) < planned.get("batch", 1)
         if (together or has_room) and groups and groups[-1][0] == taken:
@@ -219,12 +221,15 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     configures = configures and not (run.dry and staged[0]["state"] == NEW)
     configure = hook(steps.Configure, entry, vital=True) if configures else []
     whole = Turn(CLUSTER, tier, answering[:1], configure, part=Part.WHOLE, peers=run.present(tier), proves=changed)
+    # A singleton job has a timer on each of its hosts, since it may move there.
+    standbys = [Turn(CHORE, tier, answering[1:], configure)] if configure and entry["role"] == ROLE else []
+    found = [each for each in standbys if each.hosts]
     if not changed:
-        return [whole] if configure else []
+        return [*found, whole] if configure else []
     # Members that have each started beside a running one have just passed their own gates, and form no cluster.
     once = planned["starts_first"] and set(planned["roll"]) == set(answering) and not entry["remote"]
     final = hook(steps.Gate, entry, phase=FINAL, once=once)
-    found = [dataclasses.replace(whole, steps=[steps.Lock(), *configure, *final, *missed_comparison(run, tier)])]
+    found.append(dataclasses.replace(whole, steps=[steps.Lock(), *configure, *final, *missed_comparison(run, tier)]))
     migrate = migration(run, entry, "migrate", vital=True)
     # Members outside --limit may still run the old release.
     if migrate and not run.is_limited(tier):
@@ -305,7 +310,8 @@ def forward(
         own[tier] = [] if run.dry else change_turns(run, tier)
         # A job's timer is among the files that the inspection has seen, and is no part of a release.
         # The users of a database have to be compared.
-        inspected = run.catalog[tier]["role"] == ROLE and bool(unchanged.services or run.back_to)
+        is_same = unchanged.services and tier in unchanged.tiers
+        inspected = run.catalog[tier]["role"] == ROLE and bool(is_same or run.back_to)
         # A cluster that lacks a member is configured only if its settings have changed.
         is_whole = run.present(tier) == list(run.catalog[tier]["hosts"])
         waits = tier in unchanged.tiers and not (is_whole and compares_all)
@@ -317,8 +323,10 @@ def forward(
     early, late, found = migrations.take_early(run, own), take_late(run, own), []
     for group in groups:
         found += [[each] for tier in group for each in early.get(tier, ())]
-        arrange = parallel.started_together if new.issuperset(group) else parallel.interleaved
-        found += arrange(own[tier] for tier in group)
+        if new.issuperset(group):
+            found += parallel.side_by_side(own[tier] for tier in group)
+        else:
+            found += parallel.arranged(run, {tier: own[tier] for tier in group})
         found += [[each] for tier in group for each in late.get(tier, ())]
     return points.with_points(run, found)
 

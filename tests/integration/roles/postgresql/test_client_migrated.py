@@ -11,7 +11,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps import steps
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import release, turns
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns.by_ansible import together_as_json
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns.by_ansible import as_json
 
 pytestmark = pytest.mark.servers
 
@@ -50,7 +50,7 @@ def test_a_failed_migration_reaches_the_poolers_that_answer_if_the_application_u
         # As a rollback, it is taken although the other one has failed.
         planned = model.Turn(model.CHORE, name, ["app1"], migration, way=model.BACK, always=notices)
         role = {"name": "novacorrente.platform.rollout", "tasks_from": "turn.yml", "rolespec_validate": False}
-        tasks.append({"ansible.builtin.include_role": role, "vars": {"rollout_planned": together_as_json([planned])}})
+        tasks.append({"ansible.builtin.include_role": role, "vars": {"rollout_planned": as_json(planned)}})
     files = {
         "hosts.json": {"all": {"vars": variables, "children": groups}},
         "play.json": [{"hosts": "app", "gather_facts": False, "tasks": tasks}],

@@ -120,14 +120,6 @@ def test_addresses() -> None:
     assert codes(checks.check_address(None, own)) == []
 
 
-def test_meminfo() -> None:
-    assert host_facts.parse_meminfo("MemTotal:        8143948 kB\nMemAvailable:  10 kB\nHugePages_Total:       0\nnonsense\n") == {
-        "MemTotal": 8143948,
-        "MemAvailable": 10,
-        "HugePages_Total": 0,
-    }
-
-
 @pytest.mark.parametrize(
     ("process", "init", "container", "unit"),
     [

@@ -133,7 +133,7 @@ def test_tasks_get_the_rest_of_a_turn_from_the_results_so_far():
     turn = Turn.from_dict(turn.as_dict())
 
     def titles(*earlier):
-        return [item["title"].partition(": ")[2] for item in by_ansible.items_of(turn, "a", earlier, turn.who, False)]
+        return [item["title"].partition(": ")[2] for item in by_ansible.items_of(turn, "a", earlier)]
 
     started = ["renew the lock", "compare pages", "drain", "switch", "first answer", "compare pages", "undrain"]
     assert titles() == [*started, "local_canary", "drain", "retire", "undrain", "record the outcome"]

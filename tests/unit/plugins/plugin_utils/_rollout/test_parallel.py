@@ -4,47 +4,67 @@
 from __future__ import annotations
 
 import pytest
-from applications import surveyed
+from applications import BASE, surveyed
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning import members
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.planning.plan import plan
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.record import Record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import Run, concerned
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.steps.steps import Migrate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import turns
 
 
-def rounds(apps, in_parallel=True):
-    """`apps` has hosts, descriptor and whether it starts first. Each member's turn as tier@host, those that share their time joined by +."""
-    sources = [
-        Source(name, "any.role", "", {"order": 50, "update": {"canary": True}, **keys}, ("gate",), name) for name, (_hosts, keys, _first) in apps.items()
-    ]
-    catalog = build(sources, {name: list(hosts) for name, (hosts, _keys, _first) in apps.items()})
-    facts = {}
-    for name, (hosts, _keys, first) in apps.items():
-        for host in hosts:
-            facts.setdefault(host, {})[f"{name}_release"] = {"state": "changed", "release": "new", "current": "old", "starts_first": first}
-    planned = plan(catalog, members.collected(catalog, facts), {name: {"verdict": "pass", "margin": 1} for name in apps}, {}, {})
-    run = Run(catalog, facts, Record({"plan": planned}))
-    groups = turns.forward(run, in_parallel=in_parallel)
-    return " ".join("+".join(f"{each.tier}@{each.hosts[0]}" for each in group) for group in groups if group[0].kind == "member")
+def rounds(apps, hosts="1", available_mib=4096, in_parallel=True):
+    """Returns what happens, in its order. The tiers that share their time are joined by +. A migration has a !."""
+    entries = {name: {**BASE, "port": 80, "routes": [f"/{name}"], **keys} for name, keys in apps.items()}
+    catalog, problems = surveyed({"app": list(hosts), "edge": ["1"]}, platform_apps=entries)
+    assert not problems
+    catalog = {name: entry for name, entry in catalog.items() if name in apps}
+    staged = {"state": "changed", "release": "new", "current": "old", "available_mib": available_mib}
+    own = {f"app_{name}_release": {**staged, "starts_first": "strategy" not in keys} for name, keys in apps.items()}
+    facts = dict.fromkeys(hosts, own)
+    gates = {name: {"verdict": "pass", "margin": 1} for name in apps}
+    run = Run(catalog, facts, Record({"plan": plan(catalog, members.collected(catalog, facts), gates, {}, {})}))
+    found = []
+    for together in turns.forward(run, in_parallel=in_parallel):
+        if any(isinstance(step, Migrate) for step in together[0].steps):
+            found.append(f"{together[0].tier}!")
+        elif names := [each.tier for each in together if each.kind == "member"]:
+            found.append("+".join(dict.fromkeys(names)))
+    return " ".join(found)
 
 
 @pytest.mark.parametrize(
-    ("apps", "expected"),
+    ("apps", "options", "expected"),
     [
-        ({"a": ("12", {}, True), "b": ("12", {}, True)}, "a@1 b@2 a@2+b@1"),
-        ({"a": ("123", {}, True), "b": ("123", {}, True), "c": ("123", {}, True)}, "a@1 b@2 c@3 a@2+b@3+c@1 a@3+b@1+c@2"),
-        ({"a": ("12", {}, True), "b": ("12", {}, True), "c": ("12", {}, True)}, "a@1 b@2 c@1 a@2+b@1 c@2"),
-        ({"a": ("1", {}, True), "b": ("2", {}, True)}, "a@1+b@2"),
-        ({"a": ("1", {}, True), "b": ("1", {}, True)}, "a@1 b@1"),
-        ({"a": ("12", {"order": 51}, True), "b": ("12", {}, True)}, "b@1 b@2 a@1 a@2"),
-        ({"a": ("1", {}, True), "b": ("2", {"uses": ["a"]}, True)}, "a@1 b@2"),
-        ({"a": ("12", {}, False), "b": ("34", {}, False)}, "a@1 a@2 b@3 b@4"),
+        ({"a": {}, "b": {}}, {}, "a+b"),
+        ({"a": {}, "b": {}}, {"hosts": "123"}, "a+b"),
+        ({"a": {}, "b": {}}, {"in_parallel": False}, "a b"),
+        ({"a": {"order": 1}, "b": {}}, {}, "b a"),
+        ({"a": {}, "b": {"uses": ["a"]}}, {}, "a b"),
+        ({name: {} for name in "abcdef"}, {}, "a+b+c+d e+f"),
+        ({"a": {"before_deploy": "x"}, "b": {"before_deploy": "x", "after_deploy": "x"}}, {}, "a! b! a+b b!"),
+        # Each needs 512 MiB, and some for its proxy.
+        ({"a": {}, "b": {}, "c": {}}, {"available_mib": 1400}, "a+b c"),
+        ({"a": {}, "b": {}}, {"available_mib": 100}, "a b"),
+        ({"a": {"replicas": 4}, "b": {"replicas": 4}}, {}, "a b"),
+        ({"a": {}, "b": {"strategy": "stop_first"}}, {"available_mib": 0}, "a+b"),
     ],
 )
-def test_independent_members_that_start_first_share_their_time(apps, expected):
-    assert rounds(apps) == expected
+def test_independent_applications_share_their_time_as_far_as_the_memory_allows(apps, options, expected):
+    assert rounds(apps, **options) == expected
+
+
+@pytest.mark.parametrize("kind", ["data", "application"])
+def test_other_tiers_that_run_are_updated_one_at_a_time(kind):
+    sources = [Source(name, OWN, "", {"kind": kind, "order": 10, "calls": ["gate"]}, ("gate",), name) for name in "ab"]
+    catalog = build(sources, {"a": ["1"], "b": ["2"]})
+    staged = {"state": "changed", "release": "new", "current": "old", "available_mib": 4096}
+    facts = {"1": {"a_release": staged}, "2": {"b_release": staged}}
+    gates = {name: {"verdict": "pass", "margin": 1} for name in catalog}
+    run = Run(catalog, facts, Record({"plan": plan(catalog, members.collected(catalog, facts), gates, {}, {})}))
+    assert [len(together) for together in turns.forward(run)] == [1] * 4
 
 
 def starts(tiers, in_parallel=True):
@@ -78,10 +98,6 @@ APP, EDGE = {"kind": "application", "order": 50}, {"kind": "edge", "order": 60}
 def test_new_tiers_that_do_not_depend_on_each_other_start_together(tiers, expected):
     assert starts(tiers) == expected
     assert starts(tiers, in_parallel=False) == expected.replace("+", " ")
-
-
-def test_it_can_be_turned_off():
-    assert rounds({"a": ("1", {}, True), "b": ("2", {}, True)}, in_parallel=False) == "a@1 b@2"
 
 
 @pytest.mark.parametrize(("tier", "hosts"), [("api", "ea"), ("worker", "w"), ("redis", "eawro"), ("", "eawro"), ("unknown", "eawro")])

@@ -68,6 +68,16 @@ def test_only_the_first_member_is_watched_for_long(kind, hosts, by_evidence, wit
     assert waits(planned_run(kind, hosts, False), False) == with_own_waits
 
 
+@pytest.mark.parametrize(
+    ("kind", "expected"),
+    [("web", "a:0 b:0"), ("worker", "a:3 b:3"), ("store", "a:10 b:3"), ("foreign", "a:30 b:30")],
+)
+def test_the_rollback_of_an_application_waits_only_until_it_is_ready(kind, expected):
+    run = planned_run(kind, "ab", True)
+    run.record.rollout["back_to"] = "r1"
+    assert waits(run, True) == expected
+
+
 def test_a_restart_with_the_same_release_watches_each_member():
     assert waits(planned_run("store", "abc", True, release="old"), True) == "a:10 b:10 c:10"
 
