@@ -26,7 +26,7 @@ def ratios_in(page: str) -> list[tuple[str, float]]:
 def bars(ratios: list[tuple[str, float]]) -> str:
     height, width = ROW * (len(ratios) + 1), LABELS + UNIT * max(1, *(ratio for _label, ratio in ratios)) + 60
     parts = [f'{SVG} font-size="13" viewBox="0 0 {width:.0f} {height + 8}">']
-    parts.append(f'<text x="{LABELS + UNIT}" y="16" text-anchor="middle" fill="#5c6675">the last release</text>')
+    parts.append(f'<text x="{LABELS + UNIT}" y="16" text-anchor="middle" fill="#5c6675">the earlier version</text>')
     parts.append(f'<path d="M{LABELS + UNIT},{ROW}V{height}" stroke="#5c6675" stroke-dasharray="3 3"/>')
     for number, (label, ratio) in enumerate(ratios, 1):
         top, length = ROW * number, round(UNIT * ratio)

@@ -6,6 +6,9 @@ major_changes:
   - >-
     A release is rolled back for pages that turn to 4xx, dead redirects, and lost scripts or styles. Common pages are
     requested before a visitor reaches it.
+  - >-
+    Daily work is quicker. An unchanged image is no release, independent applications are updated at the same time, a
+    rollback waits only for readiness, and the maintenance page is a switch.
 minor_changes:
   - >-
     Files that an application writes outside its volumes are kept for 14 days, and move into a volume that you add.
@@ -69,6 +72,11 @@ breaking_changes:
     Each new project and environment gets its own vault password. To separate existing ones, run ``ansible-vault rekey
     --new-vault-password-file``, and name that file in ``tools/vault-password``.
   - >-
+    ``corrente maintenance`` no longer applies other changes of the inventory. Run ``corrente deploy`` for those.
+  - >-
+    A ``before_deploy`` command does not run for a commit that leaves its image as it is. Applications with the same
+    ``order`` change together, so give a higher one to an application that has to wait for another.
+  - >-
     The runbooks have moved. The links in alerts work again after the next deployment.
 removed_features:
   - >-
@@ -131,3 +139,5 @@ bugfixes:
     ``remove --delete-data`` deleted your own files in ``/etc/platform-*`` and ``/usr/local``.
   - >-
     A shorter ``tls_leaf_days`` or ``tls_reserve_days`` restarted all members of Neo4j at once.
+  - >-
+    A ``singleton`` job had a timer only on its first host, so it did not run after a move. The next deployment adds it.
