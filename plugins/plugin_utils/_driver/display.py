@@ -8,6 +8,7 @@ import time
 import typing as t
 
 from ...module_utils._base.inert import inert
+from .._apps.tier import ROLE
 from .._base import run_result, timeline
 from .._base.status_line import STATUS
 from .._rollout.calls.requests import Progress
@@ -156,7 +157,9 @@ class Display:
             self.end_steps(at)
             self.working.pop((at.turn.tier, at.host), None)
         if isinstance(at.step, (steps.Configure, steps.ConfigureNew)) and result.get("changed"):
-            self.say(f"{at.step.tier}: its users or settings {'would change' if self.run.dry else 'have changed'}")
+            is_job = self.run.catalog[at.step.tier]["role"] == ROLE
+            subject, done = ("timer", "has changed") if is_job else ("users or settings", "have changed")
+            self.say(f"{at.step.tier}: its {subject} {'would change' if self.run.dry else done}")
         if not result.get("failed") and self.is_live(at):
             self.say(f"{at.step.tier} {at.host}: {self.release_in(at)} is live")
 

@@ -30,7 +30,8 @@ __probe_systems: "{{ query('ansible.builtin.template', *(__probe_plan.roles | ma
 
 # No request passes through a job or a worker.
 __probe_unasked: >-
-  {{ __platform_catalog.values() | selectattr('backup.data_name') | rejectattr('ports') | map(attribute='name') }}
+  {{ __platform_catalog.values() | selectattr('backup.data_name') | rejectattr('ports') | rejectattr('routes')
+     | map(attribute='name') }}
 # Where members stop, the report compares the latency with that before. A release that starts beside the old one has its canary for that.
 __probe_stopping: >-
   {{ rollout.plan.tiers | default({}) | dict2items | rejectattr('key', 'in', __probe_unasked) | map(attribute='value')
