@@ -44,6 +44,9 @@ def site(tmp_path_factory):
         site.start("ops1", "prometheus-alertmanager")
         site.start("ops1", "prometheus", "--rules.alert.resend-delay=5s")
         until(lambda: site.query("ops1", 'ALERTS{alertname="MemberDown",alertstate="firing"} and on () uptime_30d_ratio'))
+        # Each target has its own moment for a scrape, and an increase needs two of them.
+        others = 'member:up{tier="mongodb"} and on () increase(platform_healing_restarts_total[1d])'
+        until(lambda: site.query("ops1", others))
         yield site
 
 
