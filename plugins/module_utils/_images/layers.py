@@ -43,7 +43,7 @@ def known_layers(layouts: t.Iterable[pathlib.Path]) -> dict[str, Layer]:
         # One that is damaged, or has several images, is of no use here.
         with contextlib.suppress(ImageError, OSError, ValueError, LookupError):
             stored = Stored(f"oci:{layout}")
-            manifest = json.loads(stored.read(stored.digest))
+            manifest = stored.manifest()
             config = json.loads(stored.read(manifest["config"]["digest"]))
             for content, descriptor in zip(config["rootfs"]["diff_ids"], manifest["layers"]):
                 # Docker before 23 cannot read zstd.

@@ -109,8 +109,10 @@ def shared_values(
     # Roles read an image's version in the lock file, and what that has added to it.
     locked = values.get("registry_locked")
     for name, entry in locked.items() if isinstance(locked, dict) else ():
-        found.update({f"added to {name}": entry["added"]} if "added" in entry else {})
-        found.update({f"version of {name}": entry["version"]} if "version" in entry else {})
+        if "added" in entry:
+            found[f"added to {name}"] = entry["added"]
+        if "version" in entry:
+            found[f"version of {name}"] = entry["version"]
     trusted = digest_of_files([str(values.get("tls_acme_ca_path", ""))])
     return {**found, "platform_apps": apps, "platform_images": images, "tls_acme_ca_path": trusted}
 
@@ -197,7 +199,8 @@ def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: s
         if hashlib.sha256(f"{recent} {certificates}".encode()).hexdigest() == kept:
             found[SERVICES] = kept
     authority = digest_of_files([os.path.join(pki, "ca.crt")])
-    found.update({MACHINE: common[MACHINE] + authority} if MACHINE in common else {})
+    if MACHINE in common:
+        found[MACHINE] = common[MACHINE] + authority
     own = {name: each + authority for name, each in json.loads(common.get(SURROUNDINGS, "{}")).items()}
     own = {name: own[name] for name in on_host(catalog, host) if name in own}
     return {**found, SURROUNDINGS: json.dumps(own)} if own else found

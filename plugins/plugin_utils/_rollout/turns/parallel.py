@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Decides which tiers are updated at the same time. Pure.
 
-Only turns that the engine takes by itself share their time. Ansible runs a task on all hosts before it begins the next.
+Only turns that the engine takes by itself run together. Ansible runs a task on all hosts before it begins the next.
 """
 
 from __future__ import annotations
