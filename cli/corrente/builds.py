@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import functools
+import os
 import shlex
 import typing as t
 
@@ -15,9 +16,8 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.problem import Problem
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.images import (
     LOCK_FILE,
-    STORE,
     is_local,
-    layout_name,
+    layout_of,
 )
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project.missing import missing_secrets
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
@@ -34,8 +34,8 @@ def lost_images(children: Children) -> list[str]:
     """
     inventory, absent = children.inventory, {}
     for name, entry in inventory.value("registry_locked", {}).items():
-        layout = inventory.project.directory / STORE / layout_name(name, entry["digest"])
-        if is_local(entry["source"]) and "pushed_to" not in entry and not layout.is_dir():
+        layout = layout_of(str(inventory.project.directory), name, entry["digest"])
+        if is_local(entry["source"]) and "pushed_to" not in entry and not os.path.isdir(layout):
             absent[name] = f"{name}/_manifests/revisions/{entry['digest'].replace(':', '/')}/link"
     if not absent or not inventory.groups.get("registry") or children.obstacle:
         return []

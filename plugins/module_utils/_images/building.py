@@ -127,8 +127,11 @@ def run_build(job: Job, show: Show, *more: str) -> None:
 
 
 def save_if_new(job: Job, image: str, id_file: pathlib.Path, archive: str) -> bool:
-    """Saves an image unless it is the locked one. Its ID tells that, except in containerd's image store."""
-    if job.locked and job.locked["config"]["digest"] == text_of(str(id_file)).strip():
+    """Saves an image unless it is the locked one. Its ID tells that, except in containerd's image store.
+
+    A build with secrets is always saved, since the locked image may not have been searched for these.
+    """
+    if job.locked and not job.secrets and job.locked["config"]["digest"] == text_of(str(id_file)).strip():
         return False
     run(docker.command("save", f"--output={archive}", image))
     return True

@@ -76,7 +76,7 @@ def missing_files(mounts: t.Sequence[SourceMount], build: Build, root: str, imag
 
 
 def stored_image(directory: str, name: str, reference: str) -> Image | None:
-    layout = pathlib.Path(directory, images.STORE, images.layout_name(name, reference.rpartition("@")[2]))
+    layout = pathlib.Path(images.layout_of(directory, name, reference.rpartition("@")[2]))
     return Image(layout) if layout.is_dir() else None
 
 

@@ -163,6 +163,11 @@ def layout_name(name: str, digest: str) -> str:
     return f"{name}-{digest.removeprefix('sha256:')[:16]}"
 
 
+def layout_of(inventory: str, name: str, digest: str) -> str:
+    """Returns the directory of a built image, below that of the ``inventory``."""
+    return f"{inventory}/{STORE}/{layout_name(name, digest)}"
+
+
 def variables_of(locked: Locked, destination: Destination) -> dict[str, t.Any]:
     references, copied = {}, []
     for name, entry in locked.items():
@@ -174,7 +179,7 @@ def variables_of(locked: Locked, destination: Destination) -> dict[str, t.Any]:
         tag = entry.get("tag", "")
         references[name] = f"{destination.push_to or destination.registry}/{name}{':' if tag else ''}{tag}@{digest}"
         if not destination.push_to:
-            built = f"oci:{{{{ inventory_dir }}}}/{STORE}/{layout_name(name, digest)}:image"
+            built = f"oci:{layout_of('{{ inventory_dir }}', name, digest)}:image"
             copied.append({"name": name, "tag": layout_name(name, digest), "digest": digest, "source": built})
     return {"platform_images": references, "registry_images": copied, "registry_locked": {name: dict(entry) for name, entry in locked.items()}}
 

@@ -149,7 +149,7 @@ def version_entry(name: str, entry: images.Entry, inventory: str, access: Access
         return {}
     digest = entry["digest"]
     if images.is_local(entry["source"]):
-        layout = os.path.join(inventory, images.STORE, images.layout_name(name, digest))
+        layout = images.layout_of(inventory, name, digest)
         config = inspect_source(image_of(f"{name}@{digest}"), access, f"oci:{layout}")
     else:
         config = inspect(dataclasses.replace(image_of(entry["source"]), digest=digest), access)
@@ -182,7 +182,7 @@ def as_equal(source: Source, content: str, others: images.Locked, inventory: str
     for name, entry in others.items():
         # After a rollback an entry has the hash of the new files, and the tag of the old image.
         if entry.get("content") == content and source.tag in (entry.get("tag"), entry.get("same_at")):
-            layout = os.path.join(inventory, images.STORE, images.layout_name(name, entry["digest"]))
+            layout = images.layout_of(inventory, name, entry["digest"])
             if os.path.isdir(layout):
                 return dataclasses.replace(source, text=f"oci:{layout}:image")
     return source
@@ -193,7 +193,7 @@ def locked_build(name: str, entry: images.Entry, inventory: str) -> Stored | Non
     if not entry.get("source", "").startswith("build:"):
         return None
     try:
-        found = Stored(f"oci:{os.path.join(inventory, images.STORE, images.layout_name(name, entry['digest']))}")
+        found = Stored(f"oci:{images.layout_of(inventory, name, entry['digest'])}")
     except ImageError:
         return None
     return found if len(found.manifests) == 1 else None

@@ -162,8 +162,6 @@ def lock_images(
     for app in () if dry else inventory.applications():
         if (name := image_name(app)) in builds and name in result.get("resolved", ()):
             new, old = result["images"][name], (in_use or {}).get(name, "")
-            if new == old:
-                continue
             for warning in image_checks.warnings_on(inventory, args["inventory"], app, builds[name], new, old):
                 show(f"Checking {name}", WARNING + warning)
     return result

@@ -60,7 +60,7 @@ class Extender:
         return extensions.additions_for(self.asked, self.stated, locked.get("added", {}))
 
     def layout_of(self, digest: str) -> str:
-        return os.path.join(self.inventory, images.STORE, images.layout_name(NAME, digest))
+        return images.layout_of(self.inventory, NAME, digest)
 
     def is_due(self, locked: images.Entry) -> bool:
         return bool(self.additions(locked) != locked.get("added", {}))

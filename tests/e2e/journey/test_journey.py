@@ -66,7 +66,8 @@ def test_a_release_of_the_site_and_its_worker(journey):
     version = journey.commit()
     with journey.unnoticed("a release"):
         shown = journey.said("deploy", **WITHOUT_PLAYBOOKS)
-    assert len(shown.splitlines()) <= 12, shown
+    # A recovery point reports every 15 s, so the number of those lines depends on the machine.
+    assert len([line for line in shown.splitlines() if " s so far" not in line]) <= 12, shown
     assert "Failed requests: 0 of" in shown, shown
     assert re.search(r"Visitors: [1-9]\d+ requests, 0 with 5xx, 0 with 4xx", shown), shown
     assert (journey.version(), journey.version("worker")) == (version, version)

@@ -9,7 +9,7 @@ from projects import Machine
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._images import building
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.build import Build
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps.image import Access, ImageError
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import images, images_fetch
 
 pytestmark = pytest.mark.servers
@@ -29,12 +29,12 @@ class Project:
         monkeypatch.setattr(building, "run", noted)
         self.first = self.commit({"Dockerfile": DOCKERFILE, "code": secrets.token_hex(8)})
 
-    def commit(self, files):
+    def commit(self, files, **build):
         """Returns the references after a commit of these files."""
         self.commands.clear()
         write_files(self.machine.project, files)
         self.machine.commit(self.machine.project)
-        builds = {"app-web": Build("."), "app-worker": Build(".")}
+        builds = {"app-web": Build(".", **build), "app-worker": Build(".", **build)}
         places = str(self.machine.project / "inventories/prod"), str(self.machine.project)
         given = images.sources_of(builds), images.Destination("192.0.2.1:5000"), Access()
         return images_fetch.lock(*places, *given, builds=builds)["images"]
@@ -60,3 +60,10 @@ def test_another_file_or_setting_is_a_release_with_its_own_commit(tmp_path, monk
     commit = project.machine.succeed("git", "rev-parse", "HEAD")[:12]
     assert f"app-web:{commit}@" in web and web.replace("app-web", "app-worker") == worker
     assert web.partition("@")[2] != project.first["app-web"].partition("@")[2]
+
+
+def test_the_same_image_is_searched_for_a_new_secret(tmp_path, monkeypatch):
+    project = Project(tmp_path, monkeypatch)
+    value = (project.machine.project / "code").read_text()
+    with pytest.raises(ImageError, match="contains the value of build.secrets.token"):
+        project.commit({"README.md": "one"}, secrets={"token": value})

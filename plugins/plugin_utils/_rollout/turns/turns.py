@@ -222,8 +222,8 @@ def cluster_turns(run: Run, tier: str, configures: bool) -> list[Turn]:
     configure = hook(steps.Configure, entry, vital=True) if configures else []
     whole = Turn(CLUSTER, tier, answering[:1], configure, part=Part.WHOLE, peers=run.present(tier), proves=changed)
     # A singleton job has a timer on each of its hosts, since it may move there.
-    standbys = [Turn(CHORE, tier, answering[1:], configure)] if configure and entry["role"] == ROLE else []
-    found = [each for each in standbys if each.hosts]
+    standbys = answering[1:] if configure and entry["role"] == ROLE else []
+    found = [Turn(CHORE, tier, standbys, [steps.Lock(), *configure])] if standbys else []
     if not changed:
         return [*found, whole] if configure else []
     # Members that have each started beside a running one have just passed their own gates, and form no cluster.
