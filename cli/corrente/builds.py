@@ -74,10 +74,23 @@ def outcome_of(before: t.Mapping[str, str | None], after: t.Mapping[str, str | N
 
 def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite: bool = False) -> Inventory:
     """Builds and locks the images that have changed. Returns the inventory as it is then."""
-    project = inventory.project
+    with Children(inventory) as children:
+        build(children, app, rebuild, overwrite)
+        return children.inventory
+
+
+def build(
+    children: Children,
+    app: str | None,
+    rebuild: bool,
+    overwrite: bool,
+    meanwhile: t.Callable[[], None] = lambda: None,
+) -> None:
+    """Does what `lock_images` does, and gives ``children`` the new inventory. ``meanwhile`` starts other work."""
+    inventory, project = children.inventory, children.project
     # An inventory may name all images itself.
     if inventory.value("platform_images") and not (project.directory / LOCK_FILE).exists():
-        return inventory
+        return
     built, update, again = {}, [], list[str]()
     for name in [app] if app else inventory.applications():
         if inventory.application(name, "build"):
@@ -89,20 +102,18 @@ def lock_images(inventory: Inventory, app: str | None, rebuild: bool, overwrite:
         elif source := images.described_source(inventory, name):
             built[name] = inventory.application(name, "image")["image"]
             update += [source] if rebuild else []
-    with Children(inventory) as children:
-        children.find_hosts_off()
-        lost = lost_images(children)
+    children.find_hosts_off()
+    lost = lost_images(children)
 
-        @functools.cache
-        def before_work() -> None:
-            if not overwrite:
-                lock.check_checkout(children)
-            if lost:
-                click.echo(f"Neither the registry nor this machine has {', '.join(lost)}. Building from this checkout.")
+    @functools.cache
+    def before_work() -> None:
+        if not overwrite:
+            lock.check_checkout(children)
+        if lost:
+            click.echo(f"Neither the registry nor this machine has {', '.join(lost)}. Building from this checkout.")
+        meanwhile()
 
-        has_changed = images.lock(inventory, update, app or "", [*again, *lost], before_work)
-    if has_changed:
-        inventory = Inventory(project)
+    if images.lock(inventory, update, app or "", [*again, *lost], before_work):
+        inventory = children.inventory = Inventory(project)
     if outcome := outcome_of(built, {name: inventory.application(name, "image").get("image") for name in built}):
         click.echo(outcome)
-    return inventory

@@ -3,16 +3,18 @@
 
 from __future__ import annotations
 
+import importlib
 import json
 import os
 import pathlib
 import tempfile
+import threading
 import typing as t
 
 import click
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import run_result
-from corrente import new_routes, playbooks, summary
+from corrente import builds, new_routes, playbooks, summary
 from corrente.confirmation import confirm_removal
 from corrente.direct import defects
 from corrente.direct.children import Children
@@ -29,6 +31,19 @@ class Deployment:
     def __init__(self, inventory: Inventory, advice: str, **options: t.Any) -> None:
         self.inventory, self.project, self.advice, self.options = inventory, inventory.project, advice, options
         self.app, self.is_valid = options.get("deploy_app", ""), False
+        # Those of the builds, for the first attempt.
+        self.children: Children | None = None
+
+    def build(self, rebuild: bool) -> None:
+        """Builds the images that have changed. The sessions on the hosts and the probe start meanwhile."""
+        children = self.children = click.get_current_context().with_resource(Children(self.inventory))
+
+        def meanwhile() -> None:
+            children.start_early()
+            threading.Thread(target=importlib.import_module, args=["corrente.direct.driving"], daemon=True).start()
+
+        builds.build(children, self.app or None, rebuild, bool(self.options.get("deploy_overwrite")), meanwhile)
+        self.inventory = children.inventory
 
     def run(self, full: bool, before_playbook: t.Callable[[], None] = lambda: None) -> None:
         """A ``full`` one begins in site.yml, which compares more. It asks before it removes an application.
@@ -56,7 +71,8 @@ class Deployment:
 
     def attempt(self, full: bool, before_playbook: t.Callable[[], None]) -> None:
         way_out = self.project.command(" ".join(filter(None, ["deploy", self.app, "--full"])))
-        with defects.reported(way_out), Children(self.inventory) as children:
+        children, self.children = self.children or Children(self.inventory), None
+        with defects.reported(way_out), children:
             if not (full or begins_in_playbook(children, "site")):
                 has_routes_changed = self.directly(children)
             else:

@@ -4,6 +4,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import typing as t
 
@@ -11,25 +12,9 @@ from ansible.module_utils.parsing.convert_bool import boolean
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.manifests import digest_of
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import host_files, programs
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base import host_files
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.inventory import run_directory
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import read_extra, read_variable, render_tree, role_path
-
-TREE = {
-    "tree": {"type": "str", "default": "files"},
-    "name": {"type": "str"},
-    "owner": {"type": "str", "default": "root"},
-    "group": {"type": "str", "default": "root"},
-    "mode": {"type": "str", "default": host_files.MODE},
-    "modes": {"type": "dict", "default": {}},
-    "extra_files": {"type": "list", "elements": "dict", "default": []},
-    "files_from": {"type": "str"},
-    "program": {"type": "str", "choices": list(programs.PROGRAMS)},
-    "absent": {"type": "list", "elements": "str", "default": []},
-    "directories": {"type": "list", "elements": "dict", "default": []},
-    "validate": {"type": "dict", "default": {}},
-    "reactions": {"type": "list", "elements": "dict", "default": []},
-}
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.render import role_path, role_variables
 
 
 class ActionModule(ActionBase):
@@ -41,31 +26,13 @@ class ActionModule(ActionBase):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
         task_vars = task_vars or {}
         result = super().run(tmp, task_vars)
-        before = {"type": "list", "elements": "dict", "default": [], "options": TREE}
-        _unused, valid = self.validate_argument_spec(argument_spec={**TREE, "before": before})
-        own = dict(self._task.args)
-        given = [*zip(own.pop("before", ()), valid["before"], strict=True), (own, valid)]
-        trees = [self._render(dict(args), checked, task_vars) for args, checked in given]
-        due = [tree for tree in trees if not self._is_intact(tree["name"], tree["request"], task_vars)]
-        if not due:
+        _unused, valid = self.validate_argument_spec(argument_spec=host_files.ARGUMENTS)
+        typed = functools.cache(lambda: role_variables(self, task_vars))
+        renderer = host_files.Renderer(role_path(self), self._loader, self._templar, task_vars, typed)
+        args = renderer.call(self._task.args, valid, functools.partial(self._is_intact, task_vars=task_vars))
+        if not args:
             return {**result, "changed": False, "changed_paths": [], "reactions": [], "diff": []}
-        args = {**due[-1], "before": due[:-1]}
         return {**result, **self._execute_module("novacorrente.platform.files", args, task_vars=task_vars)}
-
-    def _render(self, args: dict[str, t.Any], valid: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """The module's options for one tree."""
-        default_mode, modes = valid["mode"], valid["modes"]
-
-        def mode_of(path: str) -> str:
-            return str(modes.get(path, default_mode))
-
-        base = os.path.join(role_path(self), "templates", args.pop("tree", "files"))
-        files = programs.files_of(valid["program"]) if valid["program"] else []
-        files += render_tree(self, base, task_vars, mode_of) + read_extra(valid["extra_files"], mode_of)
-        files += read_variable(self, valid["files_from"], task_vars, mode_of)
-        args.setdefault("name", os.path.basename(role_path(self)))
-        key = str(self._templar.template(task_vars.get("platform_ca_passphrase", "")))
-        return host_files.options_of(args, files, key)
 
     def _is_intact(self, name: str, request: str, task_vars: dict[str, t.Any]) -> bool:
         """Whether the inspection has found this very tree on the host. That holds for the first task of a run that writes the tree."""

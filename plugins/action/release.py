@@ -24,7 +24,8 @@ class ActionModule(ActionBase):
         args = dict(self._task.args)
         if args.get("state", "staged") == "staged":
             extra = [{**item, "path": f"release/{item['path']}"} for item in args.pop("extra_files", None) or []]
-            more = read_extra(extra, mode_of) + read_variable(self, args.pop("files_from", None), task_vars, mode_of)
+            more = read_extra(extra, mode_of)
+            more += read_variable(self._templar, args.pop("files_from", None), task_vars, mode_of)
             args.update(rendered(self._loader, self._templar, role_path(self), role_variables(self, task_vars), more))
         result.update(self._execute_module(module_name="novacorrente.platform.release", module_args=args, task_vars=task_vars))
         return result

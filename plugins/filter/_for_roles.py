@@ -118,7 +118,9 @@ def host_firewall(
     def address(name: str) -> str:
         return addresses([name], {name: variables_of(name)})[0]
 
-    facts = {name: fact_of(variables_of(name)) for name in groups["all"]}
+    # The engine gathers no facts, and validation has found the same.
+    found = {name: variables_of(name).get("validate_asked", {}).get("applications", {}) for name in groups["all"]}
+    facts = {name: fact_of(variables_of(name)) or found[name] for name in groups["all"]}
     remote = [row for name in groups["all"] for row in variables_of(name).get("app_kubernetes_left") or ()]
     network = Network(with_leftovers(catalog, facts, remote), groups, functools.cache(address), lambda name: facts[name].get("tiers", ()), operations)
     extra = [*derived_rules(network, host, extra, vip, balanced), *extra]

@@ -14,21 +14,19 @@ DOCUMENTATION = "{module: _host_people, short_description: Private, description:
 
 import grp
 import os
-import pathlib
 import pwd
-import re
 import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-GROUP = "platform-people"
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.people import GROUP, uids
+
 JOURNAL = "systemd-journal"
 SHELL = "/bin/bash"
 NO_SHELL = "/usr/sbin/nologin"
 NUMBERS = [word for setting in ("UID_MIN=40000", "UID_MAX=49999", "GID_MIN=40000", "GID_MAX=49999") for word in ("--key", setting)]
 # What would start processes of an account without a login.
 SCHEDULES = ("/var/spool/cron/crontabs", "/var/lib/systemd/linger")
-SUBORDINATE = pathlib.Path("/etc/subuid")
 
 
 class Account(t.NamedTuple):
@@ -79,18 +77,6 @@ def endings(module: AnsibleModule, name: str) -> list[list[str]]:
     commands = [["rm", "--", path] for path in (os.path.join(folder, name) for folder in SCHEDULES) if os.path.lexists(path)]
     running = module.run_command(["pgrep", "--runstates", "D,R,S,T,t", "--uid", name])[0] == 0
     return commands + ([["pkill", "--signal", "KILL", "--uid", name]] if running else [])
-
-
-def uids_of(name: str, uid: int, subordinate: str) -> list[str]:
-    """``subordinate`` is the content of /etc/subuid, whose numbers an account can use in a user namespace."""
-    ranges = re.findall(rf"(?m)^(?:{re.escape(name)}|{uid}):(\d+):([1-9]\d*)$", subordinate)
-    return [str(uid), *(f"{first}-{int(first) + int(count) - 1}" for first, count in ranges)]
-
-
-def uids() -> dict[str, list[str]]:
-    subordinate = SUBORDINATE.read_text(encoding="utf-8") if SUBORDINATE.exists() else ""
-    members = [name for name, account in accounts().items() if GROUP in account.groups]
-    return {name: uids_of(name, pwd.getpwnam(name).pw_uid, subordinate) for name in members}
 
 
 def main() -> None:

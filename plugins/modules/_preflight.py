@@ -26,6 +26,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host import
     applications,
     edge_addresses,
     existing,
+    people,
     takeover,
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.checks import check_root
@@ -39,7 +40,7 @@ def drift(module: AnsibleModule) -> dict[str, t.Any]:
     if module.params["drift"]:
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):
             converged = Converged(module, module.params["root"])
-            return {"trees": converged.trees, "unchanged": converged.unchanged()}
+            return {"trees": converged.trees, "unchanged": converged.unchanged(), "uids": people.uids()}
     return {"trees": {}, "unchanged": {}}
 
 

@@ -242,7 +242,7 @@ class Attempt:
 
     def drive(self, generator):
         try:
-            due = advance(Branch(generator), None, lambda _news: 0)
+            due = list(advance(Branch(generator), None, lambda _news: 0))
             while due:
                 branch, call = due.pop(self.order.randrange(len(due)))
                 due += advance(branch, self.answer(call), lambda _news: 0)

@@ -9,6 +9,7 @@ import typing as t
 import yaml
 from plays import REPOSITORY, write_files
 
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import load_roles, read_yaml
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._project import answers, files, images, machines
 
 DEFAULTS = yaml.safe_load((REPOSITORY / "roles/init/defaults/main.yml").read_text())
@@ -33,6 +34,23 @@ WRITTEN = {
     "rollout_accept_outages": ["edge", "postgresql", "mongodb", "redis", "neo4j", "minio"],
     "platform_light_idle": True,
     "platform_state_hosts": ["node1"],
+}
+STORES = ("postgresql", "mongodb", "redis", "neo4j", "minio")
+SECRETS = {
+    name: f"the-secret-{name}"
+    for role in load_roles(str(REPOSITORY / "roles")).values()
+    for name, option in role.options.items()
+    if option.get("no_log") and name not in read_yaml(f"{role.path}/defaults/main.yml")
+}
+# What a run provides.
+RUN = {
+    "ansible_facts": {"virtualization_tech_guest": [], "env": {}, "distribution": "Debian"},
+    "platform_leaf_certificate": "leaf",
+    "platform_leaf_key": "key",
+    "__host_needrestart": False,
+    "__host_ssh_kex": "kex",
+    "__host_upgrade_origins": [],
+    "__docker_packages": [],
 }
 
 

@@ -277,7 +277,7 @@ class Attempt:
         data = Stores(catalog(), Options(confirm="test", to="newest", **options), {"web": SHARING}, world.off)
         played = self.engine.play("rollback with data" if world.rolls_back else "restore", data)
         try:
-            due = advance(Branch(played), None, lambda _news: 0)
+            due = list(advance(Branch(played), None, lambda _news: 0))
             while due:
                 branch, call = due.pop(0)
                 due += advance(branch, self.make(call), lambda _news: 0)

@@ -170,7 +170,7 @@ class Attempt:
 
     def drive(self, generator):
         order = random.Random(self.seed)
-        due = advance(Branch(generator), None, lambda _news: 0)
+        due = list(advance(Branch(generator), None, lambda _news: 0))
         while due:
             branch, call = due.pop(order.randrange(len(due)))
             fault = self.fault if len(self.made) == self.number else ""

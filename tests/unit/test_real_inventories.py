@@ -38,7 +38,7 @@ def test_hosts_named_by_address_have_a_registry(ordinary):
 
 
 def test_hosts_in_no_tier_are_in_no_firewall(rendered):
-    rules = rendered("host", "etc/nftables.d/platform.nft", "files", inventory_hostname="192.0.2.13")
+    rules = rendered("host", "etc/nftables.d/platform.nft", "network", inventory_hostname="192.0.2.13")
     assert "192.0.2.11" in rules and "localhost" not in rules and "bastion" not in rules and "127.0.0.1" not in rules
 
 

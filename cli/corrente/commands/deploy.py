@@ -51,14 +51,15 @@ def deploy_command(project: Project, app: str | None, tag: str | None, rebuild: 
         os.environ[BUILD_ON] = place
     given["test_release_skip"], full = given.pop("skip_test"), given.pop("full")
     given["recovery_point_skip"], given["remove_apps"] = given.pop("skip_recovery_point"), given.pop("remove")
-    overwrite = given["deploy_overwrite"] = given.pop("overwrite")
+    given["deploy_overwrite"] = given.pop("overwrite")
     if given.pop("wait"):
         click.get_current_context().with_resource(lock.awaited(inventory))
     options = {name: value for name, value in given.items() if value}
     if tag is None:
         advice = f"Fix it, and run {project.command('deploy')} again."
-        inventory = builds.lock_images(builds.make_missing(inventory, app), app, rebuild, overwrite)
-        changes.Deployment(inventory, advice, deploy_app=app or "", **options).run(full)
+        deployment = changes.Deployment(builds.make_missing(inventory, app), advice, deploy_app=app or "", **options)
+        deployment.build(rebuild)
+        deployment.run(full)
         return
     names = [app] if app else inventory.applications()
     if len(names) != 1:

@@ -116,6 +116,8 @@ class Children(Controller[Inventory]):
         inventory, host = self.inventory, self.inventory.catalog[app]["hosts"][0]
         reference = inventory.application(app, "image")["image"]
         parsed = image.image_of(reference)
+        if parsed.digest:
+            return
         # The run may still push such a tag.
         for registry in inventory.groups.get("registry", ()):
             if source_for(parsed, inventory.value("registry_images", [], registry)):
@@ -125,6 +127,5 @@ class Children(Controller[Inventory]):
             with contextlib.suppress(image.ImageError, OSError, ValueError):
                 image.resolve(reference, access, run_directory())
 
-        if not parsed.digest:
-            access = access_of({name: inventory.value(name, "", host) for name in REGISTRY_VARIABLES})
-            threading.Thread(target=resolve, args=[access], daemon=True).start()
+        access = access_of({name: inventory.value(name, "", host) for name in REGISTRY_VARIABLES})
+        threading.Thread(target=resolve, args=[access], daemon=True).start()

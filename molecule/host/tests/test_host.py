@@ -99,7 +99,8 @@ def ports_in(words):
 
 def test_kernel_settings_are_in_force(host: Host) -> None:
     """What the role wrote is what the kernel says; in a container the optional ones that it can't set are left out."""
-    lines = [line.partition(" = ") for line in host.file("/etc/sysctl.d/60-platform.conf").content_string.splitlines() if " = " in line]
+    written = host.check_output("cat /etc/sysctl.d/60-platform.conf /etc/sysctl.d/61-platform-applications.conf")
+    lines = [line.partition(" = ") for line in written.splitlines() if " = " in line]
     wanted = {key: value.split() for key, _equals, value in lines if not key.startswith("#")}
     # Keys that this kernel does not have are not printed.
     out = host.run(f"sysctl --ignore {' '.join(key.lstrip('-') for key in wanted)}").stdout

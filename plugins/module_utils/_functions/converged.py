@@ -11,14 +11,16 @@ from ansible.module_utils.basic import AnsibleModule
 
 from .._base.files import Json
 from .._host.converged import Converged
+from .._host.people import uids
 
 
 def run(module: AnsibleModule, root: str, inputs: Json | None = None, keep: t.Sequence[str] = ()) -> Json:
     """Records the ``inputs`` of each part with its live state. The parts in ``keep`` were not touched.
 
-    Without ``inputs`` it returns the parts whose live state is `unchanged`, and the `trees` of files that are.
+    Without ``inputs`` it returns the parts whose live state is `unchanged`, the `trees` of files that are, and
+    the `uids` of people.
     """
     converged = Converged(module, root)
     if inputs is None:
-        return {"unchanged": converged.unchanged(), "trees": converged.trees}
+        return {"unchanged": converged.unchanged(), "trees": converged.trees, "uids": uids()}
     return {"recorded": [] if module.check_mode else converged.record(inputs, keep)}

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import ast
+import functools
 import pathlib
 import typing as t
 
@@ -57,6 +58,7 @@ PROGRAMS = {
 }
 
 
+@functools.cache
 def imported_by(file: pathlib.Path) -> list[pathlib.Path]:
     """The files that its relative imports name, also those inside functions."""
     found = []

@@ -8,7 +8,6 @@ Private to this collection.
 
 from __future__ import annotations
 
-import functools
 import os
 import typing as t
 
@@ -57,12 +56,6 @@ def list_tree(base: str) -> list[str]:
         below = folder[len(base) :].lstrip(os.sep)
         found.extend(os.path.join(below, name) for name in names if not name.endswith(".pyc"))
     return sorted(found)
-
-
-def render_tree(action: ActionBase, base: str, task_vars: dict[str, t.Any], mode_of: ModeOf) -> list[TreeFile]:
-    """The files under ``base``, with the variables of the action's task."""
-    variables = functools.partial(role_variables, action, task_vars)
-    return render_files(action._loader, action._templar, base, variables, mode_of)
 
 
 def render_files(
@@ -117,13 +110,18 @@ def read_extra(items: t.Sequence[t.Mapping[str, str]], mode_of: ModeOf) -> list[
     return files
 
 
-def read_variable(action: ActionBase, name: str | None, task_vars: dict[str, t.Any], mode_of: ModeOf) -> list[TreeFile]:
+def read_variable(
+    templar: t.Any,
+    name: str | None,
+    task_vars: t.Mapping[str, t.Any],
+    mode_of: ModeOf,
+) -> list[TreeFile]:
     """Files that a variable has, by path."""
     if not name:
         return []
     if name not in task_vars:
         raise AnsibleActionFail(f"files_from is {name!r}, and there is no such variable. Accepted is the name of a dictionary of paths and contents.")
-    return files_of(action._templar.template(task_vars[name]), mode_of)
+    return files_of(templar.template(task_vars[name]), mode_of)
 
 
 def files_of(contents: t.Mapping[str, t.Any], mode_of: ModeOf) -> list[TreeFile]:

@@ -28,7 +28,7 @@ from .._rollout.steps import steps
 from .._rollout.steps.calls import CONTROLLER, Call
 from .._validation.report import refusal_of
 from .._validation.run import Validation
-from . import authority, inspection, lock, recipes, records, sequences, transfer
+from . import authority, inspection, lock, recipes, records, sequences, services, transfer
 from .display import Display
 from .escrow import Escrow
 from .probe import Probe
@@ -44,7 +44,15 @@ Work = t.Callable[[], Answer]
 SILENCE = 15
 AUDIT = "logger --tag platform-audit --priority authpriv.notice --size 8192"
 # An interrupted run does not wait for these calls.
-LEFT_RUNNING = (kinds.Command, kinds.Gate, kinds.AskGate, kinds.ReleaseCall, kinds.AppCommand, kinds.Pages)
+LEFT_RUNNING = (
+    kinds.Command,
+    kinds.Gate,
+    kinds.AskGate,
+    kinds.ReleaseCall,
+    kinds.AppCommand,
+    kinds.Pages,
+    kinds.PushImages,
+)
 # These steps leave nothing behind.
 TEMPORARY = (steps.Begin, steps.Silence, steps.Backups)
 
@@ -189,8 +197,12 @@ class Driver:
             case kinds.RecordConverged():
                 self.display.answered(records.record_stores(site))
                 return awaiting(records.record_converged(site))
+            case kinds.PushImages():
+                return transfer.pushing(site, self.display.show_status)
             case kinds.RenewRecipes():
                 return recipes.renewal(site)
+            case kinds.IssueCertificates() | kinds.RenewCertificates() | kinds.WriteTrees():
+                return services.work_of(site, call)
             case kinds.Silence() if site.checks:
                 return dict
             case kinds.Silence():
@@ -225,8 +237,6 @@ class Driver:
             case kinds.Notify():
                 self.notify("succeeded", call.text)
                 return {}
-            case kinds.PushImages():
-                return transfer.push(site, self.display.show_status)
             case kinds.UpdateEscrow():
                 return Escrow(site, self.engine.everybody).update(call.records)
         raise ValueError(f"No driver answers the call {call.module}.")

@@ -16,10 +16,10 @@ from .site import Site
 
 
 def renewal(site: Site) -> t.Callable[[], Answer]:
-    """Its work only warns, because the release has succeeded. The role backup does the same where it has run."""
+    """Its work only warns, because the release has succeeded."""
     inventory = site.inventory
     hosts = hosts_off.present(inventory.groups.get("backup", ()))
-    if not hosts or not site.run.plan["changes"] or not site.run.record.unchanged.services:
+    if not hosts:
         return dict
 
     def original_of(name: str) -> Original:

@@ -29,7 +29,8 @@ def record_converged(site: Site) -> Pending:
     """Stores the fingerprints on the hosts. Without them the next run only takes longer."""
     unchanged, arguments = site.run.record.unchanged, {}
     staged = [SURROUNDINGS, *(tier for tier in site.run.catalog if tier not in unchanged.tiers)]
-    inspects_all = site.run.record.place.has_handed or site.has_configured or changes_record(site)
+    has_written = site.run.record.place.has_handed or site.has_configured or not unchanged.services
+    inspects_all = has_written or changes_record(site)
     for host, inputs in unchanged.record.items():
         keep = [] if inspects_all else [part for part in inputs if part not in staged]
         arguments[host] = {"inputs": inputs, "keep": keep, "root": site.value("platform_root", host=host)}

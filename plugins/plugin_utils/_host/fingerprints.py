@@ -138,8 +138,21 @@ def without_routes(values: Values) -> dict[str, t.Any]:
 
 
 def without_applications(values: Values) -> dict[str, t.Any]:
-    """Also leaves out the settings of certificates, whose defaults follow from the applications."""
-    return {name: value for name, value in values.items() if name != "platform_apps" and not name.startswith("tls_")}
+    """Keeps of the applications, and of the certificates that follow from them, only whether there are any."""
+    return {**values, **{name: bool(values.get(name)) for name in ("platform_apps", "tls_tiers", "tls_acme_names")}}
+
+
+def as_machines_see(catalog: Catalog) -> list[t.Any]:
+    """Returns the tiers without their clients, and by host the packages, exporters and services of applications."""
+    tiers, needed = [], set()
+    for entry in catalog.values():
+        if entry["backup"]["data_name"]:
+            needs = [*entry["packages"], (entry["collector"] or {}).get("driver", "")]
+            needs += [name for name in entry["uses"] if name in catalog and not catalog[name]["backup"]["data_name"]]
+            needed |= {(host, name) for host in entry["hosts"] for name in needs if name}
+        if not entry["backup"]["data_name"] or entry["example"]:
+            tiers.append({**shared_entry(without_paths(entry)), "clients": []})
+    return [tiers, sorted(needed)]
 
 
 def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin: t.Callable[[str], str], now: float) -> dict[str, str]:
@@ -173,7 +186,7 @@ def inputs(catalog: Catalog, groups: Groups, hosts: t.Mapping[str, Values], pin:
     recent = [keyed(system, now // max(period, 1) - age) for age in range(RECENT_CHECKS)]
     found = {SYSTEM: system, SERVICES: recent[0], RECENT: " ".join(recent)}
     machines = {host: without_applications(values) for host, values in shared.items()}
-    found[MACHINE] = keyed(program, groups, machines, [each for each in read if not each["backup"]["data_name"]])
+    found[MACHINE] = keyed(program, groups, machines, as_machines_see(catalog))
     for name, entry in rolled(catalog).items():
         if entry["backup"]["data_name"]:
             near = [each for each in entries if each["name"] in (name, *entry["uses"]) and each["backup"]["data_name"]]
@@ -200,7 +213,11 @@ def host_inputs(common: t.Mapping[str, str], catalog: Catalog, host: str, pki: s
             found[SERVICES] = kept
     authority = digest_of_files([os.path.join(pki, "ca.crt")])
     if MACHINE in common:
-        found[MACHINE] = common[MACHINE] + authority
+        # Other trees than those of the applications have the certificates of services.
+        served = {f"{name}.pem" for name, entry in catalog.items() if entry["kind"] in ("application", "edge")}
+        folder = os.path.join(pki, "hosts", host)
+        others = [os.path.join(folder, name) for name in list_tree(folder) if name not in served]
+        found[MACHINE] = common[MACHINE] + authority + digest_of_files(others)
     own = {name: each + authority for name, each in json.loads(common.get(SURROUNDINGS, "{}")).items()}
     own = {name: own[name] for name in on_host(catalog, host) if name in own}
     return {**found, SURROUNDINGS: json.dumps(own)} if own else found

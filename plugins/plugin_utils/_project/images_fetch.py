@@ -258,7 +258,8 @@ def lock(
     if dry_run and resolved:
         return {"changed": True, "resolved": resolved, "images": references}
     # Tags first: a typing error in one shows before a build of several minutes.
-    order = sorted(due, key=lambda name: images.is_local(sources[name]))
+    # New images last: one that equals another application's takes that, which may need no export.
+    order = sorted(due, key=lambda name: (images.is_local(sources[name]), name not in locked))
     entries = {name: locked.get(name, {}) for name in sources}
     for name in order:
         revision = revisions.get(name, {})

@@ -38,6 +38,8 @@ from .turns.release import Taker
 
 # A phase makes calls, or only decides. It returns the work that has to be done before the next one begins.
 Phase = t.Callable[[], Calls[t.Sequence[Work] | None] | t.Sequence[Work]]
+# How many releases may wait on a host while it checks that of the edge.
+STAGED_AHEAD = 8
 
 
 def at_once(generators: t.Sequence[Calls[None]]) -> Calls[None]:
@@ -282,12 +284,11 @@ class Engine:
         reading = []
         for host in [host for host in self.hosts if host not in self.gone]:
             own = [tier for tier in due if tier not in by_role]
-            # The edge's release is checked in containers. The others are rendered meanwhile.
+            # A host stages one release at a time, and checks the edge's in containers. Others are rendered meanwhile.
             edges = [tier for tier in own if self.tiers[tier]["kind"] == "edge" and not survey.is_first]
             waiting = iter([tier for tier in own if tier not in edges])
             reading += [self.read_members(host, edges, self.staging)] if edges else []
-            # While nothing is served, a host pulls the images of two tiers at a time.
-            reading += [self.read_members(host, waiting, self.staging) for _lane in range(1 + survey.is_first)]
+            reading += [self.read_members(host, waiting, self.staging) for _lane in range(STAGED_AHEAD if edges else 2)]
         # The probe starts meanwhile, if all that it will ask for is served already.
         if due and not by_role and all(map(survey.has_member, due)):
             reading.append(self.start_probe_early())

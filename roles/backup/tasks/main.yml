@@ -21,42 +21,7 @@
 # Secrets belong to the server's user, all else to root: a service must not be able to change its own settings. A certificate lies with its key, so that both
 # are changed before the server looks.
 - name: Write the server's secrets, the program, its settings and its timers
-  novacorrente.platform.files:
-    before:
-      - name: backup-private
-        tree: private
-        owner: "{{ __backup_user }}"
-        group: "{{ __backup_user }}"
-        mode: "0400"
-        reactions:
-          - paths: [.]
-            command: [systemctl, try-restart, restic-rest-server.service]
-    program: backup
-    files_from: __backup_schedule_files
-    modes:
-      etc/platform-backup/settings.json: "0600"
-      etc/platform-backup/neo4j/private.key: "0600"
-    directories:
-      # The server's user has to pass.
-      - path: "{{ backup_directory }}"
-        mode: "0711"
-      - path: "{{ backup_directory }}/repositories"
-        owner: "{{ __backup_user }}"
-        mode: "0700"
-      - path: "{{ __backup_metrics }}"
-    validate: "{{ __backup_checked | product([__backup_check_schedule]) | community.general.dict }}"
-    reactions:
-      - paths: [^/etc/systemd/system/]
-        command: [systemctl, daemon-reload]
-      - paths: [/restic-rest-server\.service\.d/]
-        command: [systemctl, try-restart, restic-rest-server.service]
-      - paths: ['\.timer']
-        command: [systemctl, try-restart, platform-backup*.timer]
-      # The services cannot write the bytecode, and would compile the program every minute.
-      - paths: [/platform_backup/]
-        command: [/usr/bin/python3, -I, -m, compileall, -qf, /usr/local/lib/platform/programs/platform_backup]
-      - paths: [/platform_backup/, /settings\.json$, /platform-backup-wal\.service$]
-        command: [systemctl, try-restart, platform-backup-wal.service]
+  novacorrente.platform.files: "{{ __backup_app_trees.backup }}"
 
 - name: Install the backup service beside the members of Neo4j
   ansible.builtin.include_tasks: neo4j_member.yml

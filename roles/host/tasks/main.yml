@@ -20,6 +20,7 @@
 
 - name: Write the host's configuration
   novacorrente.platform.files:
+    before: ["{{ __host_app_trees.network }}"]
     program: ops
     modes:
       etc/ansible/facts.d/platform.fact: "0755"
@@ -29,18 +30,14 @@
          + ([] if __host_borrows else __host_borrowed_files) }}
     validate:
       etc/ssh/sshd_config.d/00-platform.conf: "{{ __host_ssh_validation }}"
-      etc/nftables.d/platform.nft: [/usr/sbin/nft, -c, -f, "%s"]
     reactions:
       - paths: [^/etc/systemd/system/]
         command: [systemctl, daemon-reload]
       - paths: ['^/etc/systemd/system/apt-daily-upgrade\.timer\.d/']
         command: [systemctl, try-restart, apt-daily-upgrade.timer]
-      - paths: [^/etc/nftables\.d/]
-        command: [/usr/sbin/nft, -f, /etc/nftables.d/platform.nft]
-        # Somebody may have flushed all tables by hand.
-        holds: [/usr/sbin/nft, list, table, inet, platform]
       - paths: [^/etc/sysctl\.d/]
-        command: [/usr/lib/systemd/systemd-sysctl, /etc/sysctl.d/60-platform.conf]
+        command: [/usr/lib/systemd/systemd-sysctl, /etc/sysctl.d/60-platform.conf,
+                  /etc/sysctl.d/61-platform-applications.conf]
       - paths: ['^/etc/tmpfiles\.d/']
         command: [systemd-tmpfiles, --create, /etc/tmpfiles.d/60-platform.conf]
       - paths: [^/etc/ssh/]

@@ -23,7 +23,7 @@ __host_ssh_validation: [/bin/sh, -c, 'mkdir -p -m 0755 /run/sshd && exec /usr/sb
 __host_people: "{{ platform_people | rejectattr('state', 'defined') | list }}"
 # The people who are not admins. With names, the firewall would not load at a boot if an account were missing.
 __host_confined_uids: >-
-  {{ host_people.uids | default({}) | dict2items
+  {{ host_people.uids | default(validate_asked.uids) | default({}) | dict2items
      | rejectattr('key', 'in', __host_people | selectattr('role', 'eq', 'admin') | map(attribute='name') | list)
      | map(attribute='value') | flatten | sort }}
 __host_line_end: "\n"
@@ -139,3 +139,19 @@ __host_audit_exceptions:
 __host_units: "{{ ['platform-firewall.service'] + ([] if __host_is_container else ['chrony.service']) }}"
 # The installation in the background removes nothing, and chrony replaces systemd-timesyncd.
 __host_first_packages: {names: "{{ __host_packages | reject('in', __host_packages_machine) | list }}"}
+
+# The trees of files that read the applications. If only those have changed, the engine writes the trees that are due.
+__host_due_trees: [network]
+__host_app_trees:
+  network:
+    name: host-network
+    tree: network
+    validate:
+      etc/nftables.d/platform.nft: [/usr/sbin/nft, -c, -f, "%s"]
+    reactions:
+      - paths: [^/etc/nftables\.d/]
+        command: [/usr/sbin/nft, -f, /etc/nftables.d/platform.nft]
+        # Somebody may have flushed all tables by hand.
+        holds: [/usr/sbin/nft, list, table, inet, platform]
+      - paths: [^/etc/sysctl\.d/]
+        command: [/usr/lib/systemd/systemd-sysctl, /etc/sysctl.d/61-platform-applications.conf]

@@ -14,13 +14,7 @@
         command: [systemctl, try-restart, platform-watch-*.service]
 
 - name: Write the collector's service and keep it running
-  novacorrente.platform.files:
-    name: collector
-    tree: collector
-    reactions:
-      - paths: [^/etc/]
-        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-collector.service]
-        holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-collector.service]
+  novacorrente.platform.files: "{{ __prometheus_app_trees.collector }}"
   when: platform_service_metrics | bool
 
 - name: Provide the healer

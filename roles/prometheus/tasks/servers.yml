@@ -2,23 +2,11 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 # On the Prometheus hosts, where a switch of platform_observability is on.
 - name: Write the timer of the uptime reports and keep it running
-  novacorrente.platform.files:
-    name: uptime
-    tree: uptime
-    directories:
-      - {path: "{{ __prometheus_reports }}"}
-      - {path: "{{ __prometheus_reports }}/uptime", owner: "{{ __prometheus_user }}"}
-    reactions:
-      - paths: [^/etc/]
-        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-uptime.timer]
-        holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0", platform-watch-uptime.timer]
+  novacorrente.platform.files: "{{ __prometheus_app_trees.uptime }}"
   when: platform_uptime | bool
 
 - name: Write the overview page and the dashboards
-  novacorrente.platform.files:
-    name: dashboards
-    tree: dashboards
-    files_from: __prometheus_dashboard_files
+  novacorrente.platform.files: "{{ __prometheus_app_trees.dashboards }}"
   when: __prometheus_on.page
 
 - name: Provide the proxy of the entry page

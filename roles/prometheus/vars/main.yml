@@ -160,3 +160,64 @@ __prometheus_later_packages:
   idle: >-
     {{ dict(__prometheus_own_packages
             | zip(__prometheus_own_packages | map('regex_replace', '$', '.service') | batch(1))) }}
+
+# The trees of files that read the applications. If only those have changed, the engine writes the trees that are due.
+__prometheus_due_trees: >-
+  {{ (['collector'] if __prometheus_on.service_metrics and groups['prometheus'] | default([]) else [])
+     + (['prometheus'] + ['uptime'] * __prometheus_on.uptime + ['dashboards'] * __prometheus_on.page
+        if 'prometheus' in group_names else []) }}
+__prometheus_app_trees:
+  collector:
+    name: collector
+    tree: collector
+    reactions:
+      - paths: [^/etc/]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-collector.service]
+        holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0",
+                platform-watch-collector.service]
+  prometheus:
+    before:
+      - name: prometheus-private
+        tree: private
+        owner: "{{ __prometheus_user }}"
+        group: "{{ __prometheus_user }}"
+        mode: "0400"
+        validate:
+          etc/prometheus/platform/routing.yml: [amtool, check-config, "%s"]
+        reactions:
+          - paths: [/platform/routing\.yml$]
+            command: [systemctl, try-reload-or-restart, prometheus-alertmanager.service]
+    # It has the alerts of applications, and Prometheus does not start with a rule that it cannot read.
+    validate:
+      etc/prometheus/platform/rules/tiers.yml:
+        [/bin/sh, -c, '! command -v promtool > /dev/null || promtool check rules --lint=none "$0"', "%s"]
+    reactions:
+      # The cluster reads its authorities at the start only.
+      - paths: [/platform/cluster\.yml$]
+        command: [/bin/sh, -c, "systemctl daemon-reload && systemctl try-restart prometheus-alertmanager.service"]
+      - paths: [/platform/prometheus\.yml$, /platform/rules/]
+        command: [systemctl, try-reload-or-restart, prometheus.service]
+      - paths: [/platform/(probes\.yml|ca\.crt)$]
+        command: [systemctl, try-reload-or-restart, prometheus-blackbox-exporter.service]
+      # Certificates and passwords are read anew for each connection.
+      - paths: [^/etc/systemd/system/]
+        command: [/bin/sh, -c,
+                  "systemctl daemon-reload && systemctl try-restart {{ __prometheus_packages | join(' ') }}"]
+      - paths: []
+        command: "{{ __platform_start + __prometheus_packages }}"
+        holds: "{{ __platform_are_running + __prometheus_packages }}"
+  uptime:
+    name: uptime
+    tree: uptime
+    directories:
+      - {path: "{{ __prometheus_reports }}"}
+      - {path: "{{ __prometheus_reports }}/uptime", owner: "{{ __prometheus_user }}"}
+    reactions:
+      - paths: [^/etc/]
+        command: [/bin/sh, -c, "systemctl enable $0 && systemctl restart $0", platform-watch-uptime.timer]
+        holds: [/bin/sh, -c, "systemctl is-enabled --quiet $0 && systemctl is-active --quiet $0",
+                platform-watch-uptime.timer]
+  dashboards:
+    name: dashboards
+    tree: dashboards
+    files_from: __prometheus_dashboard_files

@@ -19,14 +19,5 @@
 - name: Issue the certificates that are due
   # Arguments hold a secret, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
-  novacorrente.platform._leaf_certificates:
-    certificates: "{{ __tls_certificates }}"
-    ca_certificate: "{{ __tls_ca_certificate_file }}"
-    ca_key: "{{ __tls_ca_key_file }}"
-    passphrase: "{{ platform_ca_passphrase }}"
-    days: "{{ tls_leaf_days }}"
-    spread_days: "{{ tls_stagger_days }}"
-    renew_days: "{{ tls_renew_days }}"
-    reserve_days: "{{ tls_reserve_days }}"
-    ca_warn_days: "{{ tls_ca_warn_days }}"
+  novacorrente.platform._leaf_certificates: "{{ __tls_leaves_options }}"
   register: tls_leaves

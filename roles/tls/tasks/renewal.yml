@@ -3,19 +3,7 @@
 - name: Store the successors of the certificates on the host
   # Arguments hold a secret, and a controller may be set to print arguments (display_args_to_stdout).
   no_log: "{{ platform_secure_logging }}"
-  novacorrente.platform._certificate_renewal:
-    root: "{{ platform_root }}"
-    certificates: "{{ __tls_certificates }}"
-    ca:
-      certificate: "{{ __tls_ca_certificate_file }}"
-      key: "{{ __tls_ca_key_file }}"
-      passphrase: "{{ platform_ca_passphrase }}"
-    lifetimes:
-      days: "{{ tls_leaf_days }}"
-      spread_days: "{{ tls_stagger_days }}"
-      renew_days: "{{ tls_renew_days }}"
-      reserve_days: "{{ tls_reserve_days }}"
-    public: "{{ __tls_public if __tls_edge else {} }}"
+  novacorrente.platform._certificate_renewal: "{{ __tls_renewal_options }}"
   register: tls_renewal
 
 - name: Write the timer that renews certificates

@@ -52,3 +52,28 @@ __tls_phases:
   forget: "Phase 3 of 3: the old CA is no longer trusted."
 __tls_later_packages:
   names: "{{ __tls_acme_packages if tls_acme_directory | default('') and __tls_orders else [] }}"
+
+# The options of two modules, which the engine passes on too.
+__tls_leaves_options:
+  certificates: "{{ __tls_certificates }}"
+  ca_certificate: "{{ __tls_ca_certificate_file }}"
+  ca_key: "{{ __tls_ca_key_file }}"
+  passphrase: "{{ platform_ca_passphrase }}"
+  days: "{{ tls_leaf_days }}"
+  spread_days: "{{ tls_stagger_days }}"
+  renew_days: "{{ tls_renew_days }}"
+  reserve_days: "{{ tls_reserve_days }}"
+  ca_warn_days: "{{ tls_ca_warn_days }}"
+__tls_renewal_options:
+  root: "{{ platform_root }}"
+  certificates: "{{ __tls_certificates }}"
+  ca:
+    certificate: "{{ __tls_ca_certificate_file }}"
+    key: "{{ __tls_ca_key_file }}"
+    passphrase: "{{ platform_ca_passphrase }}"
+  lifetimes:
+    days: "{{ tls_leaf_days }}"
+    spread_days: "{{ tls_stagger_days }}"
+    renew_days: "{{ tls_renew_days }}"
+    reserve_days: "{{ tls_reserve_days }}"
+  public: "{{ __tls_public if __tls_edge else {} }}"

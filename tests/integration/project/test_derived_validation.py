@@ -86,7 +86,7 @@ def test_the_settings_of_one_host_are_named_on_three(tmp_path):
     ],
 )
 def test_the_preflight_sees_what_is_open_to_everybody(tmp_path, settings, ports):
-    rules = render("host", "etc/nftables.d/platform.nft", "files", of=inventory(new_project(tmp_path, settings)))
+    rules = render("host", "etc/nftables.d/platform.nft", "network", of=inventory(new_project(tmp_path, settings)))
     script = "nft --file - && nft --json list chain inet platform services"
     command = ["unshare", "--net", "sh", "-c", script]
     done = subprocess.run(command, input=rules, capture_output=True, text=True, check=False)

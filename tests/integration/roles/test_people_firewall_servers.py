@@ -54,7 +54,7 @@ def reached(tmp_path_factory):
             hostvars = {**hostvars, host: {**hostvars[host], "ansible_host": address}}
         here = {"groups": groups, "inventory_hostname": "app3", "hostvars": hostvars, "host_people": {"uids": UIDS}}
         variables = {**hostvars["app3"], **here, "platform_people": PEOPLE}
-        rules = render("host", "etc/nftables.d/platform.nft", "files", of=thirteen_hosts(), **variables)
+        rules = render("host", "etc/nftables.d/platform.nft", "network", of=thirteen_hosts(), **variables)
         (folder / "platform.nft").write_text(rules)
         docker("exec", made["own"], "nft", "-f", "/rules/platform.nft")
 

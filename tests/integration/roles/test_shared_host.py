@@ -132,7 +132,7 @@ def test_tiers_on_one_host_reach_each_other_and_nothing_else_opens(host: Host) -
     tiers = ["edge", "api", "worker", "minio", "redis"]
     _groups, hostvars = inventory()
     here = {"groups": {"all": ["node1"], **{tier: ["node1"] for tier in tiers}}, "group_names": tiers, "inventory_hostname": "node1"}
-    rules = render("host", "etc/nftables.d/platform.nft", "files", **{**hostvars["node1"], **here})
+    rules = render("host", "etc/nftables.d/platform.nft", "network", **{**hostvars["node1"], **here})
     host.run("host", "nft", "-f", "-", given=rules)
     wanted = {
         # HAProxy asks the API and MinIO, the API asks for S3 at the virtual address, which its own host holds.

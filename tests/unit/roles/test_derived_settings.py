@@ -44,7 +44,7 @@ def release_of(role, of):
 
 
 def public_rules(of):
-    text = render("host", "etc/nftables.d/platform.nft", "files", of=of)
+    text = render("host", "etc/nftables.d/platform.nft", "network", of=of)
     return re.findall(r"proto-dst \{ (.*) \}(?: ct original ip daddr (\S+))? goto public", text)
 
 
@@ -54,7 +54,7 @@ def test_a_project_that_loses_its_written_settings_keeps_its_files(project):
     for role in ("edge", *STORES):
         assert release_of(role, new) == release_of(role, old)
     for role, path, tree in [
-        ("host", "etc/nftables.d/platform.nft", "files"),
+        ("host", "etc/nftables.d/platform.nft", "network"),
         ("prometheus", "etc/prometheus/platform/prometheus.yml", "files"),
         ("edge", "keepalived/address.conf", "live"),
     ]:

@@ -6,34 +6,16 @@ import re
 
 import pytest
 import yaml
-from new_projects import THREE, new_project
+from new_projects import RUN, SECRETS, STORES, THREE, new_project
 from templates import REPOSITORY, evaluate, inventory
 
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.addresses import LOCAL_VIP
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._base.roles import load_roles, read_yaml
 
-STORES = ("postgresql", "mongodb", "redis", "neo4j", "minio")
 TREES = {
     **dict.fromkeys(("edge", *STORES), ("release", "live")),
     **dict.fromkeys(("backup", "prometheus", "registry"), ("files", "private")),
     **dict.fromkeys(("docker", "healing", "volume_backup"), ("files",)),
-    "host": ("files", "hardening"),
-}
-SECRETS = {
-    name: f"the-secret-{name}"
-    for role in load_roles(str(REPOSITORY / "roles")).values()
-    for name, option in role.options.items()
-    if option.get("no_log") and name not in read_yaml(f"{role.path}/defaults/main.yml")
-}
-# What a run provides.
-RUN = {
-    "ansible_facts": {"virtualization_tech_guest": [], "env": {}, "distribution": "Debian"},
-    "platform_leaf_certificate": "leaf",
-    "platform_leaf_key": "key",
-    "__host_needrestart": False,
-    "__host_ssh_kex": "kex",
-    "__host_upgrade_origins": [],
-    "__docker_packages": [],
+    "host": ("files", "network", "hardening"),
 }
 
 
@@ -89,7 +71,7 @@ def test_the_edge_has_a_web_application_firewall_and_the_local_address(project):
 
 
 def test_only_the_site_is_open_to_all(project):
-    rules = project.files("host")["files/etc/nftables.d/platform.nft"]
+    rules = project.files("host")["network/etc/nftables.d/platform.nft"]
     assert set(re.findall(r"proto-dst \{ (.*?) \}.* goto public", rules)) == {"80, 443"}
 
 

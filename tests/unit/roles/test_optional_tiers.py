@@ -25,7 +25,8 @@ def test_the_ports_of_an_application_are_reserved_on_a_host_of_the_edge():
     def reserved(group):
         apps = {"shop": {"image": "images.example.org/shop:1", "hosts": group, "port": 8000, "host_port": 21000}}
         given = {"groups": only("edge", "ops"), "inventory_hostname": "node1", "platform_apps": apps, "__host_is_container": False}
-        return render("host", "etc/sysctl.d/60-platform.conf", "files", **given).partition("ip_local_reserved_ports = ")[2].split()[0]
+        text = render("host", "etc/sysctl.d/61-platform-applications.conf", "network", **given)
+        return text.partition("ip_local_reserved_ports = ")[2].split()[0]
 
     assert (reserved("edge"), reserved("ops")) == ("26379,27017,21000,21001", "26379,27017")
 

@@ -7,7 +7,7 @@ import pytest
 from staff import PEOPLE
 from templates import render, thirteen_hosts
 
-from ansible_collections.novacorrente.platform.plugins.modules._host_people import uids_of
+from ansible_collections.novacorrente.platform.plugins.module_utils._host.people import uids_of
 
 UIDS = {"ana": ["40000"], "bruno": ["40001"], "carla-s": ["40002", "100000-165535"], "former": ["40003"]}
 
@@ -15,7 +15,8 @@ UIDS = {"ana": ["40000"], "bruno": ["40001"], "carla-s": ["40002", "100000-16553
 def firewall(host, uids, **changes):
     groups, hostvars = thirteen_hosts()
     here = {"groups": groups, "inventory_hostname": host, "platform_people": PEOPLE, "host_people": {"uids": uids}}
-    return render("host", "etc/nftables.d/platform.nft", "files", of=thirteen_hosts(), **{**hostvars[host], **here, **changes})
+    given = {**hostvars[host], **here, **changes}
+    return render("host", "etc/nftables.d/platform.nft", "network", of=thirteen_hosts(), **given)
 
 
 def test_all_but_admins_are_confined():

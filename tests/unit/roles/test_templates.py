@@ -259,7 +259,7 @@ def test_a_host_of_the_edge_is_added_or_removed_without_a_restart_of_the_others(
 def firewall(host: str, **changes: t.Any) -> str:
     """The rules of one of thirteen hosts, where the edge, the applications and the stores are apart."""
     of = thirteen_hosts()
-    return render("host", "etc/nftables.d/platform.nft", "files", of=of, **{**of[1][host], **changes})
+    return render("host", "etc/nftables.d/platform.nft", "network", of=of, **{**of[1][host], **changes})
 
 
 def test_each_host_has_an_exporter_with_a_certificate_for_prometheus_alone() -> None:

@@ -80,6 +80,24 @@ class PushImages(TypedCall, module="push"):
     """Copies the images that the registry lacks."""
 
 
+class IssueCertificates(TypedCall, module="issue_certificates"):
+    """Issues the certificates of these ``hosts`` that are due."""
+
+    hosts: t.Sequence[str]
+
+
+class RenewCertificates(TypedCall, module="renew_certificates"):
+    """Stores the successors of a host's certificates there. If it ``orders``, the host gets its public ones instead."""
+
+    orders: bool = False
+
+
+class WriteTrees(TypedCall, module="write_trees"):
+    """Writes those trees of a ``role`` that read the applications."""
+
+    role: str
+
+
 class UpdateEscrow(TypedCall, module="escrow"):
     records: bool
 

@@ -20,28 +20,35 @@ class Branch:
     returned: object = None
 
 
-Due = list[tuple[Branch, Call]]
+Due = t.Iterator[tuple[Branch, Call]]
 # Takes what the engine has to tell, and returns the time.
 Tell = t.Callable[[Progress | Planned], float]
 
 
 def advance(branch: Branch, answer: Json | None, tell: Tell) -> Due:
-    """Gives a branch the answer to its call, or starts it without one. Returns the calls that are due because of it."""
+    """Gives a branch the answer to its call, or starts it without one. Yields the calls that are due because of it.
+
+    So a host works on one call while the next one is prepared.
+    """
     while True:
         try:
             request = next(branch.generator) if answer is None else branch.generator.send(answer)
         except StopIteration as ended:
             branch.returned = ended.value
-            if branch.parent is None:
-                return []
-            branch.parent.children -= 1
-            return [] if branch.parent.children else advance(branch.parent, {}, tell)
+            if branch.parent:
+                branch.parent.children -= 1
+                if not branch.parent.children:
+                    yield from advance(branch.parent, {}, tell)
+            return
         if isinstance(request, Call):
-            return [(branch, request)]
+            yield branch, request
+            return
         if not isinstance(request, Together):
             answer = {"time": tell(request)}
         elif request.generators:
             branch.children = len(request.generators)
-            return [due for generator in request.generators for due in advance(Branch(generator, branch), None, tell)]
+            for generator in request.generators:
+                yield from advance(Branch(generator, branch), None, tell)
+            return
         else:
             answer = {}

@@ -198,6 +198,9 @@ class Inputs(Variables):
 
     def tier_staging(self, tier: str, variables: Values) -> calls.Call:
         """A release keeps the accounts of removed applications, which the host's own facts list."""
+        return staging.of_service(self.role(tier, **self.own_facts(), **variables), tier)
+
+    def own_facts(self) -> dict[str, object]:
+        """Returns the variable with the host's facts about its applications, as validation has found them."""
         known = self.inspected(self.host).get("applications")
-        facts = {"ansible_facts": {"ansible_local": {"platform": known}}} if known else {}
-        return staging.of_service(self.role(tier, **facts, **variables), tier)
+        return {"ansible_facts": {"ansible_local": {"platform": known}}} if known else {}

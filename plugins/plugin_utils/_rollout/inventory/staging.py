@@ -3,18 +3,14 @@
 
 from __future__ import annotations
 
-import os
 import time
 
 from ansible.errors import AnsibleError
 
 from ..._apps.inventory import Applications
-from ..._base import host_files, programs
-from ..._base.options import typed_variables
 from ..._base.release_files import mode_of, rendered
 from ..._base.render import files_of
 from ..._base.values import plain
-from ..._catalog.sources import ROLES
 from ..calls.kinds import StageRelease
 from ..calls.requests import Call
 from ..model import Json, Values
@@ -53,10 +49,7 @@ def of_service(role: Role, tier: str) -> StageRelease:
 
 def timer(role: Role) -> Call:
     """Returns the call that schedules a job. ``role`` is the role app."""
-    options = role.value("__app_timer_options")
-    own = files_of(role.value(options["files_from"]), lambda _path: host_files.MODE)
-    files = [*programs.files_of(options["program"]), *own]
-    return Call("files", host_files.options_of(options, files, str(role.value("platform_ca_passphrase"))))
+    return Call("files", role.tree(role.value("__app_timer_options")))
 
 
 def checks(role: Role, tier: str) -> list[Call]:
@@ -67,8 +60,7 @@ def checks(role: Role, tier: str) -> list[Call]:
 
 def staging(role: Role, tier: str, options: Json, files: Values, more: Json) -> StageRelease:
     """Adds the ``files`` and the role's templates, which get ``more`` variables, to the ``options``."""
-    roles = [os.path.realpath(os.path.join(ROLES, "platform")), role.path]
-    variables = typed_variables({**role.variables, **more}, roles, role.templar)
+    variables = role.typed(**more)
     try:
         content = rendered(role.loader, role.templar, role.path, variables, files_of(files, mode_of))
         options = plain({**options, **content})

@@ -9,6 +9,7 @@ from ..calls import kinds
 from ..calls.requests import Calls, Together, ask
 from ..engine import Engine, Phase
 from ..run.place import Tasks, Work
+from .set_up import SetUp
 
 
 @dataclasses.dataclass
@@ -48,7 +49,9 @@ class Ending:
         run = self.engine.run
 
         def renew_recipes() -> Calls[None]:
-            if run.succeeded() and not run.dry:
+            # The role backup does the same.
+            is_due = run.plan["changes"] or not run.record.unchanged.services
+            if is_due and run.succeeded() and not run.dry and not SetUp(self.engine).runs_roles:
                 yield kinds.RenewRecipes()
 
         def close() -> Calls[None]:

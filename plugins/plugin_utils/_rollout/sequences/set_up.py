@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Has the phases that set up hosts and services. Ansible runs their roles, and only where something has changed."""
+"""Has the phases that set up hosts and services. Ansible runs their roles, if more than applications has changed."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from ..engine import Engine, Phase
 from ..run.place import Tasks, Work
 from ..run.state import Run
 from ..run.survey import Survey
+from .surroundings import Surroundings
 
 LISTS = "/var/lib/platform-applications"
 WRITE = "umask 022 && mkdir -p {folder} && cd {folder} && cat >{name}.new && sync {name}.new && mv {name}.new {name}"
@@ -49,6 +50,17 @@ class SetUp:
     def is_due(self) -> bool:
         """Tells whether a host has changed, or the certificates and services have to be checked."""
         return not self.run.record.unchanged.services
+
+    @property
+    def runs_roles(self) -> bool:
+        """Tells whether more is due than `surroundings` does. What an application gives up also needs the roles."""
+        survey, is_special = self.survey, self.run.dry or self.run.apart or self.engine.shows_differences
+        has_more = self.machines or survey.readdressed or survey.former or survey.is_narrowed or survey.clusters
+        return self.is_due and bool(is_special or has_more)
+
+    @property
+    def surroundings(self) -> Surroundings:
+        return Surroundings(self.engine, self.changed)
 
     @property
     def is_first(self) -> bool:
@@ -126,12 +138,15 @@ class SetUp:
             self.run.record.prober = self.hosts[0]
             self.run.record.times.append({"begin": now, "end": now, "tiers": [], "unavailable": []})
 
-    def issue_certificates(self) -> list[Work]:
-        """Lets a new host install its packages meanwhile."""
+    def issue_certificates(self) -> Calls[list[Work]]:
+        """Lets a new host install its packages meanwhile. A service's new certificate needs the roles after all."""
+        if self.is_due and not self.runs_roles:
+            yield from self.surroundings.issue_certificates()
+            self.compare()
         found: list[Work] = []
         if moved := self.survey.readdressed:
             found.append(Tasks("address", moved, "Following a change of address"))
-        if self.is_due:
+        if self.runs_roles:
             changed = ", ".join(self.changed)
             purpose = f"Setting up {changed}" if changed else "Checking the certificates and services"
             new = [host for host in self.changed if host in self.survey.empty and not self.run.dry]
@@ -140,12 +155,14 @@ class SetUp:
 
     def configure(self, monitors: bool) -> Calls[list[Work]]:
         """Compares again, since a new certificate changes a host. Without a change it only pushes images."""
-        if self.is_due:
+        if self.runs_roles:
             self.compare()
-        if self.is_due:
+        if self.runs_roles:
             options = {"changed": self.changed, "systems": [] if self.run.apart else self.changed, "monitors": monitors}
             return [Tasks("hosts", self.hosts, options={**options, "machines": self.machines})]
-        if (answer := (yield from ask(kinds.PushImages()))).failed:
+        if self.is_due:
+            yield from self.surroundings.before_rollout()
+        elif (answer := (yield from ask(kinds.PushImages()))).failed:
             self.engine.problem(f"Nothing was changed. {answer.message}")
             yield from self.engine.end_if_failed()
         return []
@@ -215,9 +232,11 @@ class SetUp:
         if self.run.succeeded():
             yield from self.write("clusters.json", self.survey.clusters_after)
 
-    def provide_services(self) -> list[Work]:
+    def provide_services(self) -> Calls[list[Work]]:
         """Provides what needs the tiers: public certificates are ordered through the edge, and backups log in."""
-        if not self.is_due:
+        if not self.runs_roles:
+            if self.is_due:
+                yield from self.surroundings.after_rollout()
             return []
         options = {"changed": self.changed, "is_first": self.is_first, "succeeded": self.run.succeeded()}
         return [Tasks("services", self.hosts, options=options)]

@@ -80,7 +80,9 @@ def waves(run: Run, own: t.Mapping[str, t.Sequence[Turn]]) -> list[list[str]]:
         wave, more = found[-1] if found else [], second_releases(run, own[tier])
         fits = all(needed[host] + more[host] <= run.staged(tier, host).get("available_mib", 0) for host in more)
         are_applications = all(run.catalog[name]["role"] == ROLE for name in (*wave, tier))
-        if 0 < len(wave) < MOST_AT_ONCE and are_applications and fits:
+        # Others only configure their timer.
+        starting = [name for name in (*wave, tier) if any(turn.kind != CLUSTER for turn in own[name])]
+        if wave and len(starting) <= MOST_AT_ONCE and are_applications and fits:
             wave.append(tier)
             needed += more
         else:

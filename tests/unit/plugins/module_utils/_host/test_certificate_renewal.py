@@ -15,7 +15,6 @@ import pytest
 import yaml
 from cryptography import x509
 
-from ansible_collections.novacorrente.platform.plugins.action._certificate_renewal import earlier_certificate
 from ansible_collections.novacorrente.platform.plugins.module_utils._base import certificate_series, manifests
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.certificate_series import Series, stored_series
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.https import Answer
@@ -33,6 +32,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._host.certif
 )
 from ansible_collections.novacorrente.platform.plugins.module_utils._host.certificate_users import Member, RenewalError, register_service, write_json
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki import certificates
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.renewal import earlier_certificate
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._pki.reserve import DAY, MOST, Terms, leaf_of, successors
 
 sys.path.insert(0, str(pathlib.Path(__file__).parents[2] / "plugin_utils" / "_pki"))

@@ -29,7 +29,7 @@ def test_the_lock_is_released_and_only_a_success_is_announced(on_b, off, lacking
     run.off, run.record.rollout = off, {"run": "r1", "keeper": "a", "keeper_root": "/srv/platform"}
     engine = Engine(platform, {"edge": run.catalog["edge"]}, ["a", "b"], "a")
     switch = PageSwitch(engine, "web", True)
-    due = advance(Branch(engine.proceed([switch.switch, switch.close])), None, None)
+    due = list(advance(Branch(engine.proceed([switch.switch, switch.close])), None, None))
     while due:
         branch, call = due.pop(0)
         made.append(call.module)

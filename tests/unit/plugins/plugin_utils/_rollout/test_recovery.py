@@ -26,7 +26,7 @@ def play(sequence, answers=(), variables=(), facts=(), until="platform-backup*.t
     platform.run.off = list(off)
     engine = Playbook(platform, platform.tiers, [host for host in platform.hosts if host not in off], "a")
     data = Stores(catalog(), Options(**{"confirm": "test", **options}), {}, [])
-    due = advance(Branch(engine.play(sequence, data)), None, None)
+    due = list(advance(Branch(engine.play(sequence, data)), None, None))
     while due:
         branch, call = due.pop(0)
         if until in repr(call) or (call.module == "_rollout_lock" and not call.dry):

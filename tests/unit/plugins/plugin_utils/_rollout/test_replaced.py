@@ -27,7 +27,7 @@ def engine_with(replaced, off=()):
 
 
 def drive(generator):
-    due = advance(Branch(generator), None, None)
+    due = list(advance(Branch(generator), None, None))
     while due:
         due += advance(due.pop(0)[0], {"since": 1}, None)
 

@@ -52,7 +52,7 @@ class Case(Platform):
     def go_through(self, phases):
         """Returns the tasks that are handed over, each with its hosts."""
         while True:
-            due = advance(Branch(self.engine.proceed(phases)), None, None)
+            due = list(advance(Branch(self.engine.proceed(phases)), None, None))
             while due:
                 branch, call = due.pop(0)
                 self.calls.append(call)
@@ -70,11 +70,20 @@ class Case(Platform):
 
 
 WHOLE = "certificates abc, hosts abc, services abc"
+APPS = {"changed": "abc", "machines": "abc"}
 SET_UPS = {
     "nothing has changed": ({}, ""),
     "nothing has changed beside a host in no tier": ({"others": ["x"]}, ""),
     "one host": ({"changed": "b"}, WHOLE),
-    "the daily check": ({"services_due": True}, WHOLE),
+    "the daily check": ({"services_due": True}, ""),
+    "its dry run with the roles": ({"services_due": True, "dry": True}, WHOLE),
+    "only applications": (APPS, ""),
+    "applications, and more on one host": ({"changed": "abc", "machines": "ab"}, WHOLE),
+    "an application gives up a service": (
+        {**APPS, "is_narrowed": True},
+        "certificates abc, hosts abc, remove_apps abc, services abc",
+    ),
+    "data lose their application": ({**APPS, "former": {"a": {}}}, WHOLE),
     "a host in no tier": ({"changed": "b", "others": ["x"]}, "certificates abc, hosts abc, facts x, services abc"),
     "a new address": ({"changed": "b", "readdressed": ["b"]}, f"address b, {WHOLE}"),
     "the first deployment": (EMPTY, "certificates abc, hosts abc, packages_rest abc, services abc"),
@@ -108,7 +117,7 @@ GROWN = {"changed": "abc", "members": {**SERVING, "c": []}}
         ({**GROWN, "apart": True}, "certificates", {"new": []}),
         ({"changed": "b"}, "hosts", {"changed": ["b"], "systems": ["b"], "monitors": True}),
         ({"changed": "b", "apart": True}, "hosts", {"changed": ["b"], "systems": [], "monitors": True}),
-        ({"services_due": True}, "hosts", {"changed": [], "systems": [], "monitors": True}),
+        ({"services_due": True, "dry": True}, "hosts", {"changed": [], "systems": [], "monitors": True}),
         ({"changed": "ab", "machines": "a"}, "hosts", {"systems": ["a", "b"], "machines": ["b"]}),
         (EMPTY, "hosts", {"changed": ALL, "systems": ALL, "monitors": False}),
         (EMPTY, "services", {"changed": ALL, "is_first": True, "succeeded": True}),
@@ -127,7 +136,7 @@ def test_what_the_tasks_are_told(given, name, options):
     ("given", "modules"),
     [
         ({}, ["push"]),
-        ({"services_due": True}, []),
+        ({"services_due": True, "dry": True}, []),
         ({"changed": "b"}, ["_probe_program", "_probe_program"]),
         ({"changed": "b", "answers": {"_probe_program": FAILED}}, ["_probe_program"]),
         ({"changed": "b", "readdressed": ["b"]}, []),
@@ -140,6 +149,36 @@ def test_the_probe_watches_hosts_that_change_and_the_engine_pushes_if_none_does(
     case.set_up()
     assert [call.module for call in case.calls] == modules
     assert bool(case.run.record.prober) == (len(modules) == 2)
+
+
+def test_other_applications_get_their_certificates_and_firewall_before_the_rollout_and_their_backups_after_it():
+    case = Case(**APPS)
+    own = SetUp(case.engine)
+    for phases, expected in (
+        (own.phases(), "issue_certificates save_authority renew_certificates push host healing prometheus"),
+        ([own.provide_services], "renew_certificates volume_backup backup"),
+    ):
+        case.calls.clear()
+        assert not case.go_through(phases)
+        made = {call.arguments.get("role", call.module) for call in case.calls} - {"_probe_program"}
+        assert made == set(expected.split())
+        assert [call.host for call in case.calls if call.arguments.get("role") in ("host", "backup")] == ALL
+
+
+def test_a_new_certificate_of_a_service_needs_the_roles_after_all():
+    case = Case(**APPS)
+    case.unchanged = lambda: Unchanged(machines=[] if case.calls else ALL)
+    assert case.set_up() == WHOLE
+
+
+@pytest.mark.parametrize(
+    ("module", "ends"),
+    [("issue_certificates", True), ("push", True), ("write_trees", True), ("renew_certificates", False)],
+)
+def test_which_failures_beside_the_applications_end_the_run(module, ends):
+    case = Case(answers={module: FAILED}, **APPS)
+    case.set_up()
+    assert not case.run.succeeded() and bool(case.run.record.findings) == ends
 
 
 def test_a_push_that_fails_ends_the_run():
