@@ -170,7 +170,7 @@ bench: programs converge pipeline ## Measure what docs/measurements.md lists, be
 	@$(env); python tests/benchmarks/bench_backup.py
 	@$(env); $(harness) python tests/benchmarks/bench_restore.py
 	@$(env); python tests/benchmarks/bench_pipeline.py
-	@$(env); $(harness) python tests/benchmarks/bench_owner.py --beside $(or $(BESIDE),6e1bd402)
+	@$(env); $(harness) python tests/benchmarks/bench_owner.py
 	@$(env); tools/docs_charts.py tests/output/bench-owner-now-release.html
 	@$(env); tools/images.py --json postgresql >/dev/null
 	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tests/benchmarks/bench_postgresql.py

@@ -45,10 +45,20 @@
     status_members: "{{ dict(status_hosts | zip(status_hosts | map('extract', hostvars, ['platform_members', 'tiers']) | map('default', none))) }}"
     status_observers: "{{ status_members | novacorrente.platform._observers
       | combine(lookup('novacorrente.platform._rollout', 'remote'), list_merge='append_rp') }}"
+    status_asked: >-
+      {{ lookup('novacorrente.platform._rollout', 'mine')
+         | selectattr('tier', 'in', status_observers[inventory_hostname] | default([])) }}
+    status_app_role: novacorrente.platform.app
   tasks:
+    - name: Ask the gates of the applications at the same time
+      novacorrente.platform._rollout_run:
+        {do: ask_gates, tiers: "{{ status_asked | selectattr('role', 'eq', status_app_role) | map(attribute='tier') }}"}
+      register: status_apps
+      when: status_app_role in status_asked | map(attribute='role')
+
     - name: Ask the gate of the cluster
       ansible.builtin.include_role: {name: "{{ rollout_do.role }}", tasks_from: gate.yml, rolespec_validate: false}
-      loop: "{{ lookup('novacorrente.platform._rollout', 'mine') | selectattr('tier', 'in', status_observers[inventory_hostname] | default([])) }}"
+      loop: "{{ status_asked | rejectattr('role', 'eq', status_app_role) }}"
       loop_control: {loop_var: rollout_do, label: "{{ rollout_do.tier }}"}
       vars: {tier: "{{ rollout_do.tier }}"}
 
@@ -77,7 +87,9 @@
         status_backup_hosts: "{{ groups['backup'] | default([]) }}"
         status_backups: "{{ hostvars[status_backup_host].platform_members.backups | default({}) }}"
         status_wanted: "{{ lookup('novacorrente.platform._rollout', 'members') }}"
-        status_gates: "{{ lookup('novacorrente.platform._rollout', 'gates', observers=status_observers) }}"
+        status_gates: >-
+          {{ lookup('novacorrente.platform._rollout', 'gates', observers=status_observers)
+             | combine(status_hosts | map('extract', hostvars, ['status_apps', 'gates']) | select('defined') | list) }}
 
     - name: Write the report as JSON
       ansible.builtin.copy:

@@ -17,8 +17,8 @@ from corrente.project import Project
 
 # A dynamic inventory changes without its files.
 CACHE_SECONDS = 600
-# Shells set these for each command.
-VOLATILE = ("_", "PWD", "OLDPWD", "SHLVL")
+# Shells set these for each command, and so does installation.prepare.
+VOLATILE = ("_", "PWD", "OLDPWD", "SHLVL", "PLATFORM_COMMAND_PID")
 
 
 def inputs_of(project: Project) -> str:

@@ -27,6 +27,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.loc
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import HOST
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run import record
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import UNCLEAR
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.sequences import gates
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.turns import outcome
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._state import run
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._validation.placeholders import placeholder_report
@@ -95,6 +96,11 @@ class ActionModule(RolloutAction):
             with InTask(self) as controller:
                 roll_call.find_hosts_off(controller)
         return {}
+
+    def do_ask_gates(self, tiers: t.Sequence[str]) -> Result:
+        """Asks the gates of these applications on this host, once."""
+        with playbook.driver_in(self, record.Record()) as driver:
+            return {"gates": driver.drive(gates.ask_once(driver.site.context(self.host), self.host, tiers))}
 
     def do_options(self) -> Result:
         refused = self.inputs.refused_options()

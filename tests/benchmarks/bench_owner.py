@@ -1,16 +1,15 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measures inventories/prod on three new hosts, from the first deployment to a roll of all tiers. Prints Markdown.
 
-    python tests/benchmarks/bench_owner.py [--beside COMMIT] [--only ROW ...]
+    python tests/benchmarks/bench_owner.py [--versions last now] [--only ROW ...]
 
-It removes the demo's hosts, unless E2E_KEEP=1. The commit has to accept today's inventory and images.
+It removes the demo's hosts, unless E2E_KEEP=1. Without the row `first`, a version takes over the hosts that are there.
 The row `idle` reads the hosts' cgroups, and needs root.
 """
 
 import argparse
 import os
 import pathlib
-import re
 import shutil
 import subprocess
 import sys
@@ -20,9 +19,11 @@ import typing as t
 import bench_idle
 from plays import write_files
 
-from harness import demo, lab_hosts, load, released, support
+from harness import demo, lab_hosts, load, released, support, visitors
 
 SETTLE_SECONDS, IDLE_SECONDS = 60, 60
+# Requests a second during a restore.
+RATE = 2
 
 
 class Platform(t.NamedTuple):
@@ -43,10 +44,13 @@ class Platform(t.NamedTuple):
     def play(self, log: str, playbook: str = "site.yml") -> float:
         return self.run(log, "ansible-playbook", playbook, "-i", "inventories/demo")
 
+    def corrente(self, log: str, *words: str) -> float:
+        return self.run(log, sys.executable, "-P", "-m", "corrente", "-e", "demo", *words)
+
     def under_load(self, log: str, variables: t.Mapping[str, object], *words: str) -> float:
         write_files(demo.DEMO.inventory, {f"group_vars/all/zz_{log}.yml": dict(variables)})
         with load.Load(load.token(), pause=1.5) as clients:
-            seconds = self.run(log, sys.executable, "-P", "-m", "corrente", "-e", "demo", "deploy", *words)
+            seconds = self.corrente(log, "deploy", *words)
         print(f"{self.name}, {log}: {len(clients.failures)} of {clients.requests} requests failed", file=sys.stderr)
         assert (clients.failures, clients.lost()) == ([], [])
         return seconds
@@ -56,15 +60,15 @@ def first_deployment(platform: Platform) -> float:
     demo.DEMO.remove()
     demo.create(demo.own_settings())
     if platform.checkout != support.REPO:
-        # Before version 0.6, the example has no switch.
-        main = demo.DEMO.inventory / "group_vars/all/main.yml"
-        main.write_text(re.sub(r"(?m)^platform_presets: .*\n", "", main.read_text()))
+        demo.take_variables_of(platform.checkout)
     seconds = platform.play("first")
     platform.play("pipeline", "playbooks/run_pipeline.yml")
     return seconds
 
 
 def second_run(platform: Platform) -> float:
+    """The run before it upgrades the hosts of another version, or does the daily check of the certificates."""
+    platform.play("before-second")
     return platform.play("second")
 
 
@@ -79,6 +83,22 @@ def release(platform: Platform) -> float:
     report = max(demo.DEMO.inventory.glob("**/reports/*/report.html"))
     shutil.copy(report, support.OUTPUT / f"bench-owner-{platform.name}-release.html")
     return seconds
+
+
+def restore(platform: Platform) -> float:
+    """Returns the seconds for which a reader of the graph gets no answer. Afterwards it gets that of the backup."""
+    token = load.token()
+    with load.Load(token, pause=0.2) as clients:
+        time.sleep(5)
+    path = f"/api/v1/insights/{clients.name(0)}/neighbours?depth=2"
+    platform.corrente("backup", "backups", "mongodb", "--now")
+    backed_up = load.ask(token, "GET", path)
+    with visitors.traffic(lambda _number: load.ask(token, "GET", path), RATE) as traffic:
+        seconds = platform.corrente("restore", "restore", "mongodb", "--to=newest", "--yes")
+    print(f"{platform.name}: the restore took {seconds:.0f} s", file=sys.stderr)
+    assert backed_up[0] == 200 and all(answer == backed_up[1] for answer in traffic.answers.values())
+    assert all(": 503 " in failure for failure in traffic.failures), traffic.failures
+    return len(traffic.failures) / RATE
 
 
 def all_tiers(platform: Platform) -> float:
@@ -101,6 +121,7 @@ ROWS = {
     "second": ("second run, s", second_run),
     "idle": ("idle, % of a core", idle),
     "release": ("a release of the API under load, s", release),
+    "restore": ("the maintenance page of a restore of MongoDB, s", restore),
     "tiers": ("a roll of all tiers under load, s", all_tiers),
 }
 
@@ -127,14 +148,14 @@ def earlier(commit: str) -> Platform:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--beside", metavar="COMMIT")
-    parser.add_argument("--only", nargs="+", choices=ROWS, default=list(ROWS), help="without `first`, kept hosts")
+    parser.add_argument("--versions", nargs="+", choices=["last", "now"], default=["last", "now"])
+    parser.add_argument("--only", nargs="+", choices=ROWS, default=list(ROWS))
     given = parser.parse_args()
     support.OUTPUT.mkdir(exist_ok=True)
     lab_hosts.shut_down(lab_hosts.SHARED - {*demo.DEMO.hosts})
-    then = measure(earlier(given.beside), given.only) if given.beside else {}
-    now = measure(Platform(support.REPO, "now"), given.only)
-    print(f"| one run | now | {given.beside or ''} | ratio |\n|---|--:|--:|--:|")
+    then = measure(earlier(released.LAST), given.only) if "last" in given.versions else {}
+    now = measure(Platform(support.REPO, "now"), given.only) if "now" in given.versions else {}
+    print(f"| one run | now | {released.LAST} | ratio |\n|---|--:|--:|--:|")
     for row, value in now.items():
         compared = f"{then[row]:.0f} | {value / then[row]:.2f}" if then else " | "
         print(f"| {ROWS[row][0]} | {value:.0f} | {compared} |")

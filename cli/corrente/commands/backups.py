@@ -161,6 +161,7 @@ def restore_command(project: Project, tiers: tuple[str, ...], only: str | None, 
       corrente restore postgresql --only shop --to 2026-12-17T14:30:00Z
       corrente restore mongodb redis --to newest
     """
+    project.announce("Preparing a restore of", None)
     if only is not None and not names_in([only]):
         raise Failure(f"--only is {only!r}.", "Name what to restore, or leave the option out to restore everything.")
     options = Options(

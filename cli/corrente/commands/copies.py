@@ -37,6 +37,7 @@ def test_release_command(project: Project, app: str, tag: str | None, image: str
       corrente test-release shop
       corrente test-release shop --tag 1.4.3
     """
+    project.announce("Testing a release of", app)
     inventory = Inventory(project)
     choice = copy_image.named(inventory, app, tag, image) or copy_image.built(inventory, app)
     variables = {"test_release_app": app, "test_release_image": choice.image, **choice.variables}

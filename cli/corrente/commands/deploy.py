@@ -84,6 +84,7 @@ def plan_command(project: Project, name: str | None) -> None:
       corrente plan
       corrente plan shop
     """
+    project.announce("Planning", name)
     if name:
         changes.operate(project, "plan", "plan", tier=layout_of(project).tier(name).name)
     else:
@@ -142,4 +143,5 @@ def playbook_command(project: Project, name: str, words: tuple[str, ...]) -> Non
         raise Failure(f"There is no playbook {name!r}.", f"Accepted is one of {', '.join(known)}.")
     if name == "awx" and not (project.root / "playbooks").is_dir():
         click.echo(f"AWX runs only playbooks of the project. {project.command('add awx')} writes them.", err=True)
+    project.announce("Running", f"{name}.yml")
     playbooks.play(project, name, *words)

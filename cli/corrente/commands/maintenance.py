@@ -41,6 +41,8 @@ def maintenance_command(project: Project, app: str, action: str) -> None:
       corrente maintenance shop link
       corrente maintenance shop off
     """
+    if action != "link":
+        project.announce(f"Switching {action} the maintenance page of", app)
     inventory = Inventory(project)
     inventory.application(app)
     links = "" if action == "off" else "\n".join(links_of(inventory, app))

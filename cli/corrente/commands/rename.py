@@ -26,6 +26,7 @@ def rename_command(project: Project, app: str, name: str) -> None:
     \b
       corrente rename web shop
     """
+    project.announce("Renaming", app)
     inventory = Inventory(project)
     stored_as = inventory.application(app, "data_name").get("data_name") or app
     if name in inventory.applications() or not spec.NAME.fullmatch(name):

@@ -86,6 +86,7 @@ def update_command(project: Project, names: tuple[str, ...], check: bool, retry:
       corrente update
       corrente update shop --retry
     """
+    project.announce("Looking for newer images for", None)
     if retry and len(names) != 1:
         raise click.UsageError("--retry needs one NAME.")
     statuses: dict[str, int] = {}

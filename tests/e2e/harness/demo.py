@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import concurrent.futures
 import os
+import pathlib
 import re
 import shlex
 import shutil
@@ -71,14 +72,19 @@ def deploy_by_the_manual() -> None:
     typed(RUN_PIPELINE)
 
 
-def deploy_last_release() -> None:
-    """Deploys the last release's inventories/prod with its own code."""
-    checkout = released.check_out(released.LAST)
-    create(own_settings())
+def take_variables_of(checkout: pathlib.Path) -> None:
+    """Gives the demo the group_vars of another version's inventories/prod."""
     overlay = (DEMO.inventory / prod_copy.OVERLAY).read_text()
     shutil.rmtree(DEMO.inventory / "group_vars")
     shutil.copytree(checkout / "inventories/prod/group_vars", DEMO.inventory / "group_vars")
     (DEMO.inventory / prod_copy.OVERLAY).write_text(overlay)
+
+
+def deploy_last_release() -> None:
+    """Deploys the last release's inventories/prod with its own code."""
+    checkout = released.check_out(released.LAST)
+    create(own_settings())
+    take_variables_of(checkout)
     for log, playbook in (("last-released", "site.yml"), ("last-released-pipeline", "playbooks/run_pipeline.yml")):
         support.succeed(log, playbook=playbook, checkout=checkout, timeout=2400)
 

@@ -37,3 +37,11 @@ def test_errors_name_the_cause_and_what_to_do(corrente, tmp_path):
     (tmp_path / "project/inventories/staging").mkdir()
     assert "-e staging" in corrente("status")
     assert "one of prod, staging" in corrente("status", "-e", "test")
+
+
+@pytest.mark.parametrize("words", ["status", "logs shop", "releases", "run shop -- id", "exec shop -- id"])
+def test_a_quick_verb_reads_the_inventory_once(corrente, tmp_path, words):
+    first = corrente(*words.split())
+    (cache,) = tmp_path.rglob("corrente/*.json")
+    written = cache.stat().st_mtime_ns
+    assert corrente(*words.split()) == first and cache.stat().st_mtime_ns == written

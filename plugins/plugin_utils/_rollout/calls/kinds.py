@@ -218,6 +218,7 @@ class Question(t.TypedDict, total=False):
     phase: str
     target: str
     required: bool
+    wait: bool
     policy: str
     forced_because: str
     baseline: list[str]

@@ -213,14 +213,14 @@ def by_evidence(step: steps.Asking, run: Run, settings: Settings) -> Question:
     return found
 
 
-def gate(at: HostStep, step: steps.Gate, context: Context) -> list[Call]:
+def asking_gate(at: HostStep, step: steps.Gate, context: Context) -> kinds.AskGate:
     settings, entry = settings_of(context), context.run.catalog[step.tier]
     addresses = context.application(step.tier).addresses
     # A host that did not answer is left as it is, if the policy allows that.
     absent = {at.host, *context.run.silent(), *context.run.left_behind(step.tier)}
     if at.turn.kind == RESTART:
         absent.update(set(addresses) - set(at.turn.hosts))
-    asked = kinds.AskGate(
+    return kinds.AskGate(
         tier=step.tier,
         root=settings["platform_root"],
         options=question(at, context),
@@ -230,6 +230,10 @@ def gate(at: HostStep, step: steps.Gate, context: Context) -> list[Call]:
         enough_requests=settings["platform_canary_requests"],
         canary=isinstance(step, steps.Canary) and not isinstance(step, steps.MeasuredCanary),
     )
+
+
+def gate(at: HostStep, step: steps.Gate, context: Context) -> list[Call]:
+    asked, settings = asking_gate(at, step, context), settings_of(context)
     if not steps.is_beside(step):
         return [asked]
     # The diagnostics come before the rollback and take some seconds, so a failed canary is drained at once.
