@@ -3,8 +3,8 @@
 
     python tests/benchmarks/bench_daily.py [--trials N] [--only ROW ...] [--alone]
 
-Each command is timed from its start to its end, while the other version's host is frozen. With E2E_KEEP=1 both hosts
-stay for the next run.
+Each command is timed from its start to its end, while the other version's host is paused. The containers on it go
+on. With E2E_KEEP=1 both hosts stay for the next run.
 """
 
 import argparse

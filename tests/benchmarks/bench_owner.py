@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Measures inventories/prod on three new hosts, from the first deployment to a roll of all tiers. Prints Markdown.
 
-    python tests/benchmarks/bench_owner.py [--versions last now] [--only ROW ...]
+    python tests/benchmarks/bench_owner.py [--versions last now] [--only ROW ...] [--one-host]
 
 It removes the demo's hosts, unless E2E_KEEP=1. Without the row `first`, a version takes over the hosts that are there.
 The row `idle` reads the hosts' cgroups, and needs root.
 """
 
 import argparse
+import dataclasses
 import os
 import pathlib
 import shutil
@@ -74,7 +75,7 @@ def second_run(platform: Platform) -> float:
 
 def idle(_platform: Platform) -> float:
     time.sleep(SETTLE_SECONDS)
-    return sum(share for share, *_memory in bench_idle.measure(list(lab_hosts.DEMO), IDLE_SECONDS).values())
+    return sum(share for share, *_memory in bench_idle.measure(list(demo.DEMO.hosts), IDLE_SECONDS).values())
 
 
 def release(platform: Platform) -> float:
@@ -150,7 +151,11 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--versions", nargs="+", choices=["last", "now"], default=["last", "now"])
     parser.add_argument("--only", nargs="+", choices=ROWS, default=list(ROWS))
+    parser.add_argument("--one-host", action="store_true", help="for a machine that three idle hosts keep busy")
     given = parser.parse_args()
+    if given.one_host:
+        groups = {group: ["node1"] for group in (*demo.GROUPS, "scheduler", "registry", "backup", "ops")}
+        demo.DEMO = dataclasses.replace(demo.DEMO, hosts={"node1": lab_hosts.DEMO["node1"]}, groups=groups)
     support.OUTPUT.mkdir(exist_ok=True)
     lab_hosts.shut_down(lab_hosts.SHARED - {*demo.DEMO.hosts})
     then = measure(earlier(released.LAST), given.only) if "last" in given.versions else {}

@@ -52,6 +52,27 @@ CONSTRAINTS = "SHOW CONSTRAINTS YIELD name, type, entityType, labelsOrTypes, pro
 INDEXES = "SHOW INDEXES YIELD name, type, entityType, labelsOrTypes, properties, owningConstraint"
 
 
+def driver_of(scheme: str, addresses: t.Sequence[str], login: tuple[str, str], context: ssl.SSLContext) -> neo4j.Driver:
+    """Returns a driver that reaches the servers through the tunnel."""
+
+    def resolve(_address: neo4j.Address) -> list[neo4j.Address]:
+        places = [neo4j.Address.parse(address, default_port=7687) for address in addresses]
+        return [neo4j.Address(tunnel.target(each.host, each.port, checks=len(places) == 1)) for each in places]
+
+    return neo4j.GraphDatabase.driver(
+        f"{scheme}://{addresses[0]}",
+        auth=login,
+        ssl_context=context,
+        connection_timeout=CONNECT_TIMEOUT,
+        connection_acquisition_timeout=RETRY_TIME,
+        max_transaction_retry_time=RETRY_TIME,
+        max_connection_pool_size=4,
+        notifications_min_severity="OFF",
+        telemetry_disabled=True,
+        resolver=resolve,
+    )
+
+
 class Neo4jSettings:
     """Reads the members' settings, compares, and changes the difference."""
 
@@ -110,24 +131,7 @@ class Neo4jSettings:
 
     def driver(self, member: str, username: str, password: str) -> neo4j.Driver:
         """A driver of a Community member, or of the cluster. TLS is always verified, names included."""
-        addresses = member.split(",")
-
-        def resolve(_address: neo4j.Address) -> list[neo4j.Address]:
-            places = [neo4j.Address.parse(address, default_port=7687) for address in addresses]
-            return [neo4j.Address(tunnel.target(each.host, each.port, checks=len(places) == 1)) for each in places]
-
-        return neo4j.GraphDatabase.driver(
-            f"{'neo4j' if self.enterprise else 'bolt'}://{addresses[0]}",
-            auth=(username, password),
-            ssl_context=self.context,
-            connection_timeout=CONNECT_TIMEOUT,
-            connection_acquisition_timeout=RETRY_TIME,
-            max_transaction_retry_time=RETRY_TIME,
-            max_connection_pool_size=4,
-            notifications_min_severity="OFF",
-            telemetry_disabled=True,
-            resolver=resolve,
-        )
+        return driver_of("neo4j" if self.enterprise else "bolt", member.split(","), (username, password), self.context)
 
     def opens(self, member: str, username: str, password: str) -> bool:
         """Whether the member lets the user in. Waits for one that does not answer yet, and while logins of others keep it locked."""
@@ -219,10 +223,15 @@ def schema_seen(row: t.Any) -> Schema:
 
 
 def configure(module: AnsibleModule) -> t.NoReturn:
+    reporting(module, lambda: Neo4jSettings(module).run())
+
+
+def reporting(module: AnsibleModule, work: t.Callable[[], dict[str, t.Any]]) -> t.NoReturn:
+    """Ends the module with the result of the ``work``, or with the driver's error."""
     if NEO4J_ERROR:
         module.fail_json(msg=missing_required_lib("neo4j"), exception=NEO4J_ERROR)
     try:
-        result = Neo4jSettings(module).run()
+        result = work()
     except SettingsError as exc:
         module.fail_json(msg=str(exc))
     except Neo4jError as exc:

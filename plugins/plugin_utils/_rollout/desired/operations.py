@@ -94,6 +94,14 @@ def go_on(desired: Desired, operation: Operation, catalog: Tiers, has_changed: b
             desired.apps[name].attempt = ""
 
 
+def let_visitors_in(operation: Operation, later: t.Container[str]) -> list[str]:
+    """Ends the hold of all but the applications that start ``later``. Returns the names that it no longer holds."""
+    opened = [name for name in joined(operation.apps, operation.pages) if name not in later]
+    operation.apps, operation.pages = [name for name in operation.apps if name in later], []
+    operation.restarts = [name for name in operation.restarts if name in later]
+    return opened
+
+
 def keep_holding(desired: Desired, operation: Operation, names: t.Collection[str]) -> Operation:
     """Splits off the applications and pages whose data are not whole."""
     apps = [name for name in operation.apps if name in names]

@@ -66,7 +66,8 @@ class DataRollback(DataWork):
     def almost_done(self) -> Operation | None:
         def is_same(each: Operation) -> bool:
             is_named = self.point in ("", each.point, each.point.rpartition("-")[2])
-            return each.kind == ROLLBACK and self.app in each.apps and is_named
+            # The site may have opened, so that it holds only workers and jobs.
+            return each.kind == ROLLBACK and self.app in (*each.apps, *each.sets) and is_named
 
         return operations.almost_done(self.run.desired, is_same, self.run.rollout.get("started") or time.time())
 
@@ -82,7 +83,8 @@ class DataRollback(DataWork):
             yield from self.reconciler.load({}, dry=True)
         group, name, earlier = self.sharing[self.app], self.point, self.unfinished
         if ending := self.almost_done():
-            text = f"The data of {', '.join(ending.apps)} are back at {ending.point}. This ends that rollback."
+            names = ", ".join(operations.joined(ending.sets, ending.apps))
+            text = f"The data of {names} are back at {ending.point}. This ends that rollback."
             releases: dict[str, dict[str, str]] = {app: {} for app in ending.sets}
             return Choice(point={"name": ending.point}, sets=ending.sets, releases=releases, done=False, text=text)
         if earlier and earlier.kind != ROLLBACK and earlier.phase == REPLACING:

@@ -28,7 +28,7 @@ from ..planning import rollback
 from ..run.state import DONE, Run
 from ..steps import calls
 from ..steps.calls import Call
-from ..turns import restarts
+from ..turns import parallel, restarts
 from ..turns.parallel import Turns
 
 # By host, why a step has failed there.
@@ -93,7 +93,8 @@ class DataWork:
     def phases(self) -> list[Phase]:
         """Lists the phases from the first check to the open site."""
         rebuilding = [self.engine.turns_of(self.rebuilds), self.reconciler.note_rebuilt]
-        return [self.replace, *rebuilding, self.start, self.engine.turns_of(restarts.refills), self.open]
+        serving: list[Phase] = [lambda: self.start(for_visitors=True), self.engine.turns_of(restarts.refills)]
+        return [self.replace, *rebuilding, *serving, self.open_early, lambda: self.start(for_visitors=False), self.open]
 
     def replace(self) -> Calls[None]:
         """Checks, holds the applications, and exchanges the data. If they are whole, the operation is `starting`."""
@@ -106,17 +107,21 @@ class DataWork:
     def rebuilds(self, run: Run) -> list[Turn]:
         return restarts.rebuilds(run, self.starting.derived) if self.starting else []
 
-    def start(self) -> Calls[t.Sequence[Turns]]:
-        """Returns the turns that start the applications, each after those that it uses."""
+    def waiting(self, operation: Operation, for_visitors: bool) -> list[str]:
+        """Returns the applications that it has to start: those that visitors need, or the others."""
+        needed, names = restarts.for_visitors(self.run.catalog), (*operation.apps, *operation.restarts)
+        return [name for name in self.run.catalog if name in names and (name in needed) == for_visitors]
+
+    def start(self, for_visitors: bool) -> Calls[t.Sequence[Turns]]:
+        """Returns the turns that start those applications, each after the ones that it uses."""
         operation, run = self.starting, self.run
-        if not operation:
+        if not operation or not (names := self.waiting(operation, for_visitors)):
             return []
         yield from self.reconciler.observe()
         own: dict[str, list[Turn]] = {}
-        waiting = run.held(operation.apps if not self.stores.options.recovers else ()) + run.desired.held
-        for name, entry in run.catalog.items():
-            if name not in (*operation.apps, *operation.restarts) or name in waiting:
-                continue
+        held = run.held(operation.apps if not self.stores.options.recovers else ()) + run.desired.held
+        for name in [name for name in names if name not in held]:
+            entry = run.catalog[name]
             run.record.checked = [*(run.record.checked or ()), name]
             if entry["remote"]:
                 own[name] = yield from self.start_in_cluster(name, operation)
@@ -139,6 +144,18 @@ class DataWork:
                 return []
             self.engine.platform.note(host, {f"{entry['prefix']}_release": {**told, "release": one.releases[host]}})
         return restarts.in_cluster(entry, operation, host)
+
+    def open_early(self) -> Calls[None]:
+        """Lets visitors in while workers and jobs have yet to start, if all that they need has started."""
+        operation = self.starting
+        if not operation or not operation.pages or self.stores.options.recovers or not self.run.succeeded():
+            return
+        if later := self.waiting(operation, for_visitors=False):
+            yield Together([self.record_as_good(operation, host) for host in self.hosts])
+            draft = self.reconciler.draft()
+            opened = operations.let_visitors_in(draft.operations[self.run.desired.operations.index(operation)], later)
+            if (yield from self.reconciler.write(draft)):
+                yield from self.reconciler.observe(resumed=sorted(set(opened) - set(draft.held)))
 
     def open(self) -> Calls[None]:
         """Lets visitors in, even if a member has not started: the data are whole, and a deployment fixes the rest."""
@@ -275,8 +292,9 @@ class DataWork:
         if apps or pages:
             answers = yield from self.reconciler.observe(closes=True)
             failed = {host: answer.message for host, answer in answers.items() if answer.is_error}
-        for name in holds.stop_order(self.stores.catalog, apps):
-            yield from self.stop(name, failed)
+        # Callers come before what they use, so that they can finish their work.
+        for group in reversed(parallel.independent(entry for name, entry in self.run.catalog.items() if name in apps)):
+            yield Together([self.stop(name, failed) for name in group])
         return {host: failed[host] for host in self.hosts if host in failed}
 
     def stop(self, name: str, failed: Causes) -> Calls[None]:

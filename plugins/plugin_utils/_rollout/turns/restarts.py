@@ -8,7 +8,7 @@ import typing as t
 from ....module_utils._desired import reconcile
 from ....module_utils._desired.model import RESTORE, App, Member, Operation, ReleaseSet
 from ....module_utils._gate.contract import AFTER, FINAL
-from ..model import OLDER, RESTART, Entry, Part, Subject, Turn
+from ..model import OLDER, RESTART, Entry, Part, Subject, Tiers, Turn
 from ..run.state import DONE, Run
 from ..steps import steps
 from ..steps.steps import Step
@@ -59,6 +59,15 @@ def refills(run: Run) -> list[Turn]:
 
 
 # Starting
+
+
+def for_visitors(catalog: Tiers) -> list[str]:
+    """Returns the applications that answer requests or fill a store, and those that `order` puts before them."""
+    apps = {name: entry for name, entry in catalog.items() if entry["kind"] == "application"}
+    needed = [name for name, entry in apps.items() if entry["ports"] or entry["remote"] or entry["part_of"]]
+    needed += [name for name, entry in apps.items() if entry["routes"] or entry["clients"]]
+    last = max((apps[name]["order"] for name in needed), default=0)
+    return [name for name, entry in apps.items() if name in needed or entry["order"] < last]
 
 
 def set_to_start(run: Run, name: str, app: App) -> ReleaseSet | None:

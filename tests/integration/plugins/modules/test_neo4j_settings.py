@@ -324,3 +324,13 @@ def test_only_a_user_that_was_listed_goes_with_its_entry(server, authority, sett
     assert len(actions(settle(tracked=[]))) == 2
     assert actions(settle(tracked=[])) == []
     assert [lets_in(server, authority, name, PLAIN) for name in ("reports", "by_hand")] == [False, True]
+
+
+def test_a_small_graph_is_deleted_in_place_and_a_large_one_is_left_to_a_restart(server, authority, run_module):
+    given = {"member": f"127.0.0.1:{server.bolt}", "ca_certificate": authority.file.read_text(), "password": PASSWORD}
+    with server.driver(authority.file, "neo4j", PASSWORD) as driver:
+        for batches, left in ((1, 0), (6, 72_000)):
+            for _batch in range(batches):
+                driver.execute_query("UNWIND range(1, 6000) AS number CREATE (:Old)-[:LINK]->(:Old)")
+            assert run_module("_neo4j_empty", **given)["changed"] == (not left)
+            assert driver.execute_query("MATCH (node) RETURN count(node)").records[0][0] == left

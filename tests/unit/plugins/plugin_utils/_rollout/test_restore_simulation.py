@@ -202,3 +202,11 @@ def test_it_finds_a_fault_in_the_flows(monkeypatch, fault):
     with pytest.raises(Broken, match=broken):
         for trouble in ("breaks", ""):
             with_every_fault(*RUNS[run], trouble, off="b")
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_the_site_opens_before_the_jobs_start(run):
+    calls, world = Attempt(World(), *RUNS[run]).calls, World()
+    at = [(call.arguments.get("state"), call.arguments.get("tier")) for call in calls].index(("active", "job"))
+    Attempt(world, *RUNS[run], "kill", at)
+    assert world.held == {"job"} and {("web", "a"), ("web", "b")} <= world.running
