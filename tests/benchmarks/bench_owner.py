@@ -25,6 +25,8 @@ from harness import demo, lab_hosts, load, released, support, visitors
 SETTLE_SECONDS, IDLE_SECONDS = 60, 60
 # Requests a second during a restore.
 RATE = 2
+SINGLE = [f"{tier}_TOO_FEW_HOSTS" for tier in ("EDGE", "API", "WORKER", "SCHEDULER")]
+SINGLE += ["REDIS_TOO_FEW_NODES", "MINIO_TOO_FEW_NODES", "MONGODB_TOO_FEW_MEMBERS", "NEO4J_SINGLE"]
 
 
 class Platform(t.NamedTuple):
@@ -59,7 +61,7 @@ class Platform(t.NamedTuple):
 
 def first_deployment(platform: Platform) -> float:
     demo.DEMO.remove()
-    demo.create(demo.own_settings())
+    demo.create({**demo.own_settings(), **({"platform_accept_risks": SINGLE} if demo.DEMO.groups else {})})
     if platform.checkout != support.REPO:
         demo.take_variables_of(platform.checkout)
     seconds = platform.play("first")
