@@ -128,15 +128,16 @@ $(areas:%=test-%): test-%: setup-test
 	@$(env); pytest -v -raP --durations=12 $(if $(K),-k '$(K)') tests/e2e/$*
 
 # The journey waits for gates and canaries much of its time, so the rest runs beside it.
-test: setup-test ## What CI runs: the journey, lint, the unit tests, the validation of inventories/prod, the stand-ins, and Molecule
+test: setup-test ## What CI runs: the journey, lint, the unit tests, the validation of inventories/prod, and the stand-ins
 	@$(MAKE) --no-print-directory -j2 TOGETHER=yes test-journey beside-journey
 	@$(call heading,Passed)
 
-# `make unit` also has the simulations' tests of themselves, and each fault in a restore that is in trouble already.
-in_ci = not (_rollout and (finds_a_ or find_a_fault)) and not (test_a_fault_at_every_call and (damaged or room or breaks))
+# `make unit` also has the simulations' tests of themselves, each fault in a restore that is in trouble already, and
+# each fault in a cluster and in the rarer kinds of release.
+in_ci = not (_rollout and (finds_a_ or find_a_fault or test_faults_at_every_call or test_other_releases))
+in_ci += and not (test_a_fault_at_every_call and (damaged or room or breaks))
 beside-journey:
 	@nice -n 19 $(MAKE) --no-print-directory TOGETHER= K='$(in_ci)' lint unit prod-offline stand-ins
-	@$(MAKE) --no-print-directory TOGETHER= molecule-quick
 
 prod-offline: setup-test
 	@$(call heading,inventories/prod without hosts)

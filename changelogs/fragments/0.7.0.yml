@@ -8,7 +8,8 @@ major_changes:
     requested before a visitor reaches it.
   - >-
     Daily work is quicker. An unchanged image is no release, independent applications are updated at the same time, a
-    rollback waits only for readiness, and the maintenance page is a switch.
+    rollback waits only for readiness, and the maintenance page is a switch. A new application or host name needs no
+    run of the roles. After a restore, the site opens before workers and jobs start.
 minor_changes:
   - >-
     Files that an application writes outside its volumes are kept for 14 days, and move into a volume that you add.
@@ -121,6 +122,8 @@ security_fixes:
   - >-
     With ansible-core 2.21, a failed rollout could show the output of a command with ``no_log``.
 bugfixes:
+  - >-
+    ``logs``, ``exec``, ``run`` and ``releases`` read the whole inventory each time, which took seconds.
   - >-
     An empty Redis queue could start while the server with the data was stopped, and erase that data.
   - >-

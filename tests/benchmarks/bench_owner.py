@@ -61,7 +61,8 @@ class Platform(t.NamedTuple):
 
 def first_deployment(platform: Platform) -> float:
     demo.DEMO.remove()
-    demo.create({**demo.own_settings(), **({"platform_accept_risks": SINGLE} if demo.DEMO.groups else {})})
+    alone = {"platform_accept_risks": SINGLE, "rollout_accept_outages": []} if demo.DEMO.groups else {}
+    demo.create({**demo.own_settings(), **alone})
     if platform.checkout != support.REPO:
         demo.take_variables_of(platform.checkout)
     seconds = platform.play("first")

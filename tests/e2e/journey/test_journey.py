@@ -12,7 +12,7 @@ import re
 import pytest
 from plays import write_files
 
-from harness import containerd_store, notes_site, one_host, runner_host, support, visitors
+from harness import containerd_store, notes_site, one_host, runner_host, support, user_project, visitors
 from harness.installed import WITHOUT_PLAYBOOKS
 from harness.notes_program import BREAK_THE_WRITES, LOSE_THE_PAGES
 
@@ -88,6 +88,16 @@ def test_the_maintenance_page_is_a_switch_and_outlasts_a_commit_that_changes_no_
     assert "Nothing to change" in shown and journey.count(0)[0] == 503, shown
     journey.corrente("maintenance", "other", "off", **WITHOUT_PLAYBOOKS)
     assert journey.count(0)[0] == 200 and journey.containers() == containers
+
+
+def test_a_further_application_with_a_host_name_needs_no_role(journey):
+    host = f"wiki.{user_project.DOMAIN}"
+    wiki = {"build": "other", "hosts": "app", "port": 8000, "stop_seconds": 1, "command": "python -m http.server"}
+    journey.edit(lambda apps: apps.update(wiki={**wiki, "routes": [{"host": host}]}))
+    journey.machine.commit(journey.directory)
+    with journey.unnoticed("a further application"):
+        journey.corrente("deploy", **WITHOUT_PLAYBOOKS)
+    assert journey.site.visit("/", host)[0] == 200
 
 
 def test_a_release_that_fails_only_writes_is_rolled_back_by_the_canary(journey):
