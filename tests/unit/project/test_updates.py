@@ -5,6 +5,7 @@ import dataclasses
 import hashlib
 import json
 import re
+import types
 
 import owner_system
 import pytest
@@ -151,7 +152,7 @@ def test_the_list(project):
 def test_the_list_for_scripts(project, monkeypatch, capfd):
     found = searched(project, "web")
     monkeypatch.setattr(update_verb, "searched", lambda *_given: found)
-    monkeypatch.setattr("corrente.project.chosen", lambda: None)
+    monkeypatch.setattr("corrente.project.chosen", lambda: types.SimpleNamespace(announce=lambda *_given: None))
     update_verb.update_command.main(["--check", "--json"], standalone_mode=False)
     # Pytest's sys.stdout is not the descriptor that the verb redirects, so it has the table too.
     document = json.loads("{" + capfd.readouterr().out.partition("{")[2])

@@ -9,14 +9,15 @@ import typing as t
 from ....module_utils._gate.contract import PREFLIGHT
 from ..calls.kinds import Question
 from ..calls.requests import Calls, Together
-from ..model import Values, outside_turns
+from ..model import Json, outside_turns
 from ..steps import calls, steps
 from ..steps.context import Context
 
 
-def ask_once(context: Context, host: str, tiers: t.Iterable[str]) -> Calls[dict[str, Values]]:
+def ask_once(context: Context, host: str, tiers: t.Iterable[str]) -> Calls[dict[str, Json]]:
     """Returns by tier what the ``host`` is answered. A gate that does not pass is not waited for."""
-    found, once = {}, Question(phase=PREFLIGHT, wait=False, required=False)
+    found: dict[str, Json] = {}
+    once = Question(phase=PREFLIGHT, wait=False, required=False)
 
     def ask(tier: str) -> Calls[None]:
         step = steps.Gate(tier=tier)
