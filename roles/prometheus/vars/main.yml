@@ -199,7 +199,7 @@ __prometheus_app_trees:
         command: [systemctl, try-reload-or-restart, prometheus.service]
       - paths: [/platform/(probes\.yml|ca\.crt)$]
         command: [systemctl, try-reload-or-restart, prometheus-blackbox-exporter.service]
-      # Certificates and passwords are read anew for each connection.
+      # Certificates and passwords are read again for each connection.
       - paths: [^/etc/systemd/system/]
         command: [/bin/sh, -c,
                   "systemctl daemon-reload && systemctl try-restart {{ __prometheus_packages | join(' ') }}"]
