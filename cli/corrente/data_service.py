@@ -50,12 +50,23 @@ class NewService:
             cause = f"--hosts is {','.join(hosts)!r}, but the group {self.service} has {', '.join(members)}."
             raise Failure(cause, "Leave out --hosts. To change members, see docs/guides/add-or-remove-a-host.md.")
 
-    def add_tier(self, hosts: t.Sequence[str]) -> None:
+    def add_tiers(self, hosts: t.Sequence[str]) -> None:
+        """Adds the service, and each other one that an application names, without which nothing would validate."""
         self.check_hosts(hosts)
-        if self.service in self.catalog:
-            return
+        uses = [self.inventory.application(app, "uses").get("uses") for app in self.inventory.applications()]
+        wanted = dict.fromkeys([self.service, *new_service.lacking(uses, self.catalog)])
         stated = {name: self.inventory.value(name) for name in new_service.VARIABLES if name in self.stated}
-        addition = new_service.plan(self.service, self.inventory.groups, stated, hosts)
+        groups: dict[str, t.Sequence[str]] = dict(self.inventory.groups)
+        tiers: list[str] = []
+        for service in (each for each in wanted if each not in self.catalog):
+            addition = new_service.plan(service, groups, stated, hosts if service == self.service else ())
+            self.write_down(addition)
+            groups.update(addition.groups)
+            tiers += [service, *addition.groups]
+        if tiers:
+            self.add_secrets(tiers)
+
+    def write_down(self, addition: new_service.Addition) -> None:
         for name, item in addition.items.items():
             file, keys = self.settings.place_of(name)
             file.append(keys, item)
@@ -66,7 +77,6 @@ class NewService:
                 raise Failure(f"The groups do not come from all.children in {file.path}.", BY_HAND)
             file.set(["all", "children", group, "hosts"], {host: {} for host in members})
             self.said.append(f"Added the group {group} with {', '.join(members)}.")
-        self.add_secrets([self.service, *addition.groups])
 
     def add_secrets(self, tiers: t.Collection[str]) -> None:
         """Only those that nothing needed before. Any other that is missing was lost, and must not get a new value."""

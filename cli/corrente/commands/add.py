@@ -70,7 +70,7 @@ def add_service(project: Project, service: str, app: str | None, hosts: list[str
     with opened(project) as store:
         names = list(store.inventory.view().own_applications())
         new = NewService(store, service)
-        new.add_tier(hosts)
+        new.add_tiers(hosts)
         is_only = len(names) == len(store.inventory.applications()) == 1
         if app is not None or is_only:
             new.connect(names[0] if app is None else app)
@@ -94,7 +94,8 @@ def add_command(project: Project, what: str, app: str | None, hosts: str | None,
     """Add a data service to the inventory, or files for CI or AWX to the project. It deploys nothing.
 
     WHAT is postgresql, mongodb, redis, neo4j or minio, which APP then uses. With one application, APP may be left out.
-    Or it is workflows, for GitHub Actions, or awx. No file of those is replaced.
+    Other services that the applications name in `uses` are added too.
+    Or WHAT is workflows, for GitHub Actions, or awx. No file of those is replaced.
 
     \b
       corrente add postgresql

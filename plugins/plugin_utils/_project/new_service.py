@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from .._apps import extension, external
 from . import layout
 
 Groups = t.Mapping[str, t.Sequence[str]]
@@ -58,6 +59,13 @@ def plan(service: str, groups: Groups, stated: t.Mapping[str, t.Any], hosts: t.S
         if item not in (stated.get(variable) or ()):
             found.items[variable] = item
     return found
+
+
+def lacking(uses_of_apps: t.Iterable[t.Any], tiers: t.Container[str]) -> list[str]:
+    """Returns the data services that applications name in `uses`, and that are not among ``tiers``."""
+    own = (external.left_out(extension.by_service(uses)) for uses in uses_of_apps)
+    named = {name for uses in own if isinstance(uses, t.Mapping) for name in uses if name not in tiers}
+    return [service for service, (name, _env) in layout.SERVICES.items() if name in named and service not in tiers]
 
 
 def variables_of(service: str) -> dict[str, str]:

@@ -141,6 +141,15 @@ def test_a_service_is_added_once_and_the_lines_of_the_user_stay(shop):
     assert not (shop.home / "ssh.log").exists()
 
 
+def test_the_example_of_the_guide_gets_both_of_its_services_at_once(shop):
+    page = (REPOSITORY / "docs/guides/deploy-an-application.md").read_text()
+    example = re.findall(r"(?s)```yaml\n(.*?)```", page)[0]
+    image = yaml.safe_load(shop.contents()[f"{ALL}/apps.yml"])["platform_apps"]["web"]["image"]
+    write_files(shop.project, {f"{ALL}/apps.yml": re.sub(r"image: .*", f"image: {image}", example)})
+    shown = shop.succeed(CORRENTE, "add", "postgresql")
+    assert re.findall(r"Added the group (\w+)", shown) == ["postgresql", "redis"]
+
+
 def test_an_older_project_gets_the_outage_and_the_secrets_and_keeps_its_own_variable(shop):
     settings = {**WRITTEN, "platform_accept_risks": ["EDGE_TOO_FEW_HOSTS"], "rollout_accept_outages": ["edge"]}
     shop.edit(f"{ALL}/main.yml", "platform_name:", f"{yaml.safe_dump(settings)}platform_name:")

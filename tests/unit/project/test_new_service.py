@@ -48,3 +48,17 @@ def test_it_gets_the_hosts_that_init_gives_it(service, profile, count, before):
 )
 def test_the_plan(service, groups, stated, hosts, wanted):
     assert new_service.plan(service, groups, stated, hosts) == wanted
+
+
+@pytest.mark.parametrize(
+    ("uses", "tiers", "expected"),
+    [
+        (["redis", ["s3", "converter"], {"postgresql": {}}], [], ["postgresql", "redis", "minio"]),
+        ([["s3", "redis"]], ["minio"], ["redis"]),
+        pytest.param([["s3"]], ["s3"], [], id="an application of that name"),
+        pytest.param([{"postgresql": {"url": "postgresql://db.example.org/shop"}}], [], [], id="a managed service"),
+        ([None, 7], [], []),
+    ],
+)
+def test_the_services_that_applications_lack(uses, tiers, expected):
+    assert new_service.lacking(uses, tiers) == expected
