@@ -41,7 +41,7 @@ def next_steps(inventory: Inventory) -> list[str]:
     if edges and shared == LOCAL_VIP:
         steps.append(
             f"Give {domain}, and your other names, an A record for each of {', '.join(edges)}. Or make these the "
-            f"targets of a TCP load balancer on ports 80 and 443: {BALANCER_GUIDE}."
+            f"targets of a TCP load balancer: {BALANCER_GUIDE}."
         )
     elif edges:
         steps.append(f"Point {domain}, and your other names, at {shared}.")

@@ -58,7 +58,7 @@ def in_options(message: str) -> str:
 
 @click.command()
 @click.argument("tiers", nargs=-1)
-@click.option("--app", metavar="NAME", help="List only the moments to which this application can return.")
+@click.option("--app", metavar="NAME", help="List only the times to which this application can return.")
 @click.option("--now", is_flag=True, help="Make a backup first.")
 @click.option("--all", "everything", is_flag=True, help="List the older recovery points too.")
 @click.option("--json", "as_json", is_flag=True, help="Print all of them as JSON.")
@@ -99,7 +99,7 @@ def backups_command(project: Project, tiers: tuple[str, ...], app: str | None, n
 
 def check_options(names: t.Sequence[str], options: Options) -> None:
     if bool(names) == bool(options.app):
-        raise Failure("Name either TIERS or --app.", "--app NAME takes all stores of an application to one moment.")
+        raise Failure("Name either TIERS or --app.", "--app NAME takes all stores of an application to the same time.")
     if bool(options.to) == bool(options.point):
         raise Failure("Name either --to or --point.", "Accepted for --to is a time in UTC, or newest.")
     if options.app and (options.only or options.online):
@@ -137,13 +137,13 @@ def warnings_of(project: Project, inventory: Inventory, options: Options) -> lis
         for group in shared_data.distinct(shared_data.groups_of(inventory, stores)):
             if cause := app_restore.disagreement(group, stores, options.tiers, options.only, options.moment, now):
                 better = project.command(f"restore --app {group['apps'][0]} --to {options.to}")
-                found.append(f"Warning: {cause} {better} takes them all to one moment.")
+                found.append(f"Warning: {cause} {better} takes them all to the same time.")
     return found
 
 
 @click.command()
 @click.argument("tiers", nargs=-1)
-@click.option("--app", metavar="NAME", help="In place of TIERS: take all stores of this application to one moment.")
+@click.option("--app", metavar="NAME", help="In place of TIERS: take all stores of this application to the same time.")
 @click.option("--to", metavar="TIME", help="A time in UTC, or newest, which may have the damage too.")
 @click.option("--point", metavar="NAME", help="In place of --to: the undo that a restore has printed.")
 @click.option("--only", metavar="NAMES", help="Databases, database.collection, a bucket, a key pattern or app/volume.")

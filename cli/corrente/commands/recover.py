@@ -46,7 +46,7 @@ def check_lost(file: HostsFile, may_go_on: bool) -> None:
 @click.option("--store", metavar="NAME", help="Recover only this store, whose one host is off, on another host.")
 @click.option("--on", metavar="HOST", help="That other host. Default: the one with the least to run.")
 @click.option("--to", default="newest", metavar="TIME", help="A time in UTC. Default: newest.")
-@click.option("--together", is_flag=True, help="Return all stores to one moment. That loses up to 15 minutes more.")
+@click.option("--together", is_flag=True, help="Return all stores to one time. That loses up to 15 minutes more.")
 @click.option("-y", "--yes", is_flag=True, help="Do not ask.")
 @pass_project
 def recover_command(
@@ -76,7 +76,7 @@ def recover_command(
     check_lost(file, may_go_on=places == list(map(place_of, before)))
     if not yes:
         source = "the newest backup" if moment == "newest" else f"the data of {moment}"
-        source = f"the last moment of all stores in {source}" if together else source
+        source = f"the last common time of all stores in {source}" if together else source
         confirm(f"This builds the site on {', '.join(places)} from {source}. The lost servers must stay off.", platform)
     if servers:
         # A server that was installed again at the same address has another key.

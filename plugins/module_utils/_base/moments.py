@@ -201,6 +201,6 @@ def reasons(stores: Stores, point: Point, to: float | None) -> list[str]:
         lines.append(f"That is {period(to - second)} before {iso(to)}, because {cause}.")
     if point["loose"]:
         spread = max(point["moments"].values()) - min(point["moments"].values())
-        apart = f"{', '.join(point['loose'])} had no backup at one moment with the other stores"
+        apart = f"{', '.join(point['loose'])} had no backup at the same time as the others"
         lines.append(f"It is not exact: {apart}. They may disagree by {period(max(spread, 2))} of writes.")
     return lines

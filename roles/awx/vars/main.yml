@@ -47,7 +47,7 @@ __awx_questions:
   gate_wait: {title: Wait, help: "With false, the gate checks once.", choices: *boolean, default: "true"}
   gate_healthy_deadline: {title: Timeout, help: Seconds to wait for a healthy cluster., default: 300, min: 1, max: 86400}
   restore_tier: {title: Tiers, help: "Tiers to restore, separated by commas.", required: true}
-  restore_app: {title: Application, help: All its stores return to one moment. Blank if you name tiers.}
+  restore_app: {title: Application, help: All its stores return to the same time. Blank if you name tiers.}
   restore_point: {title: Undo, help: "The name that a restore has printed, in place of a time."}
   restore_to: {title: Point in time, help: "A time in UTC such as 2026-12-17T14:30:00Z, or newest.", required: true}
   restore_only: {title: Only, help: "Collections (database.collection), one bucket, or a pattern of keys. Blank for everything."}

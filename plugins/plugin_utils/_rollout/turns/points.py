@@ -137,5 +137,5 @@ def note(app: str, answer: ProgramAnswer | None) -> str:
     made = f"{app}: recovery point {point['name']} of {in_words(point['data'])}"
     if len(point["data"]) > 1 and (loose := [tier for tier in point.get("loose", ()) if tier in point["data"]]):
         cause = "; ".join(point["notes"]) or "the copy has taken longer than backup_max_pause"
-        return f"{made}. It is not one moment for {', '.join(loose)}: {cause.rstrip('.')}."
+        return f"{made}. It is not exact for {', '.join(loose)}: {cause.rstrip('.')}."
     return made

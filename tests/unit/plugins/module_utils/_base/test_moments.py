@@ -76,7 +76,7 @@ def test_a_time_without_backups_is_refused(known):
     [
         (stores(cut(100)), 100, []),
         (stores(cut(100)), 400, ["That is 5 minutes before 1970-01-01T00:06:40Z, because neo4j, redis can return only"]),
-        (stores(graph=[100], keys=[130]), None, ["It is not exact: neo4j, redis had no backup at one moment"]),
+        (stores(graph=[100], keys=[130]), None, ["It is not exact: neo4j, redis had no backup at the same time"]),
     ],
 )
 def test_it_says_why_a_moment_is_earlier_or_not_exact(known, to, expected):
