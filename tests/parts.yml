@@ -231,7 +231,8 @@ shipped:
   lane: alone
   minutes: 18
   rare: true
-  paths: [inventories/prod, inventories/README.md, tools/install.sh, images, "examples/pipeline/source/*/Dockerfile"]
+  paths: [inventories/prod, inventories/README.md, docs/guides/domains.md, tools/install.sh, images,
+          "examples/pipeline/source/*/Dockerfile"]
 growth:
   run: pytest tests/e2e/one_host/test_growth.py
   lane: alone

@@ -116,7 +116,7 @@ def test_an_address_that_the_network_does_not_deliver_is_refused_before_a_build(
 
 
 def test_the_address_of_a_load_balancer_is_not_taken_for_a_virtual_one():
-    table = pages.section(PAGE, "The way to the site")
+    table = pages.section("docs/guides/domains.md", "Several edge hosts")
     ports = {int(public): int(target) for public, target in re.findall(r"TCP port (\d+) \| to port (\d+)", table)}
     path, port = re.findall(r"`GET (\S+)` on port (\d+)", table)[0]
     internet.start_load_balancer(EDGES.values(), ports, port + path)
