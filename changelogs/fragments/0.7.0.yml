@@ -19,8 +19,6 @@ minor_changes:
     ``corrente env set`` and ``env unset`` edit variables, ``run JOB`` runs a job now, and ``import compose`` merges
     several files.
   - >-
-    Previews include an application's frontends.
-  - >-
     Public certificates are renewed when their issuer advises it (ARI), or with a third of their lifetime left.
   - >-
     The controller can have Python 3.15, with ``ansible-core>=2.22,<2.23`` in the project's
@@ -35,7 +33,11 @@ breaking_changes:
     A release that removes a common page is rolled back. Add the ``changed_pages`` line that it prints. List paths
     that a rollout must not request in ``test_release.exclude``.
   - >-
-    A release stops if its recovery point cannot be made. Fix the backups, or give ``--skip-recovery-point``.
+    A release stops if its recovery point cannot be made. Fix the backups, or give ``--skip-recovery-point``. Remove a
+    short ``rollout_recovery_point_seconds``.
+  - >-
+    Previews include an application's frontends, so scripts read ``urls`` in place of ``url``. Remove previews with
+    ``--`` in their names before you upgrade.
   - >-
     A store or volume with known data no longer starts empty. Run the printed recovery, or give ``--leave-data``.
   - >-
@@ -47,7 +49,7 @@ breaking_changes:
     inventory.
   - >-
     ``status`` and ``doctor`` fail for a failed or overdue backup, a failed drill, a certificate that cannot be
-    renewed, and a host that is off. Run the command that they print.
+    renewed, and a host that is off. Run the command that they print. Their JSON has these under ``problems``.
   - >-
     A drill fails if a web application fails on the restored data. Name what its copy needs in ``copies``.
   - >-
@@ -70,7 +72,8 @@ breaking_changes:
   - >-
     ``import compose`` builds no images, and keeps one container of a service unless it has visitors and no volume.
   - >-
-    Each new project and environment gets its own vault password. To separate existing ones, run ``ansible-vault rekey
+    Each new project and environment gets its own vault password. Scripts that need a fixed path set
+    ``PLATFORM_VAULT_PASSWORD_FILE``. To separate existing ones, run ``ansible-vault rekey
     --new-vault-password-file``, and name that file in ``tools/vault-password``.
   - >-
     ``corrente maintenance`` no longer applies other changes of the inventory. Run ``corrente deploy`` for those.
@@ -104,7 +107,8 @@ removed_features:
     callback ``executions``; all other filters and lookups; and the terms of ``hosts`` but ``registry``. Run the
     playbook that does the task.
   - >-
-    ansible-core 2.21.0 to 2.21.5, which mix up the facts of hosts. Install 2.21.6 or newer.
+    ansible-core 2.21.0 to 2.21.5, which mix up the facts of hosts. Install 2.21.6 or newer. ``neo4j_gate`` with
+    ``outbox`` needs pymongo 4.13.
 security_fixes:
   - >-
     Builds could put ignored ``.env`` files, dumps and keys into images. Run ``corrente deploy --rebuild``.

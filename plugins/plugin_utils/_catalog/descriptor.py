@@ -397,7 +397,8 @@ DESCRIPTOR: Spec = {
     "memory_mib": whole("MiB that a member needs in addition to the limits in `memory`."),
     "sizes": table(
         "Defaults of variables at the sizes `full`, `medium`, `small` and `tiny`, such as `{a_memory_mib: {full: 512, small: 128}}`. A size that is left out "
-        "has the next larger one's value. The role's defaults read the chosen values from the key `limits` of the tier in the catalog."
+        "has the next larger one's value. The role's defaults read the chosen values from "
+        "`__platform_catalog.TIER.limits`."
     ),
     "packages": names("OS packages that its hosts need."),
     "sysctl": table("Kernel settings of its hosts."),
