@@ -80,8 +80,6 @@ breaking_changes:
   - >-
     A ``before_deploy`` command does not run for a commit that leaves its image as it is. Applications with the same
     ``order`` change together, so give a higher one to an application that has to wait for another.
-  - >-
-    The runbooks have moved. The links in alerts work again after the next deployment.
 removed_features:
   - >-
     The options ``rollback_tier``, ``backup_tier`` and ``stop_tier``. Give ``tier``, update the project's workflows, and
@@ -127,8 +125,6 @@ security_fixes:
     With ansible-core 2.21, a failed rollout could show the output of a command with ``no_log``.
 bugfixes:
   - >-
-    ``logs``, ``exec``, ``run`` and ``releases`` read the whole inventory each time, which took seconds.
-  - >-
     An empty Redis queue could start while the server with the data was stopped, and erase that data.
   - >-
     A clock that stayed ahead made pruning delete the older snapshots after two days.
@@ -147,4 +143,4 @@ bugfixes:
   - >-
     A shorter ``tls_leaf_days`` or ``tls_reserve_days`` restarted all members of Neo4j at once.
   - >-
-    A ``singleton`` job had a timer only on its first host, so it did not run after a move. The next deployment adds it.
+    A ``singleton`` job did not run after a move to another host.

@@ -1,3 +1,3 @@
 ---
 bugfixes:
-  - backup - the checks of MinIO's members, and of the containers of a drill, no longer go through a proxy that is set in the environment.
+  - The backups' checks of MinIO and of a drill's containers went through a proxy from the environment.
