@@ -5,7 +5,7 @@ import pathlib
 
 import pytest
 
-from harness import known_state, parts
+from harness import known_state, kubernetes_prod, parts
 
 
 def pytest_generate_tests(metafunc):
@@ -19,5 +19,9 @@ def pytest_collection_modifyitems(items):
 
 @pytest.fixture(scope="session", autouse=True)
 def platform(request):
-    with known_state.for_tests({mark.name for item in parts.tests_of(request) for mark in item.iter_markers()}):
+    tests = parts.tests_of(request)
+    # Running hosts would take half of the processors from the compiler.
+    if any("cluster" in item.fixturenames for item in tests):
+        kubernetes_prod.compile_programs()
+    with known_state.for_tests({mark.name for item in tests for mark in item.iter_markers()}):
         yield

@@ -23,7 +23,6 @@ RUN echo 'raise SystemExit(3)' > "$(python3 -c 'import app; print(app.__path__[0
 
 @pytest.fixture(scope="module", autouse=True)
 def cluster(platform):
-    prod.compile_programs()
     prod.start_cluster()
 
 
