@@ -2,6 +2,7 @@
 """docs/guides/add-or-remove-a-host.md: one host grows to three, of which any one may then be off."""
 
 import datetime
+import re
 
 import pytest
 
@@ -60,7 +61,10 @@ def test_with_a_host_off_one_can_deploy_roll_back_and_back_up_and_is_alerted(not
                 notes.corrente("rollback", app)
             assert [grown.versions(other) for other in others] == [{good}] * 2
             newest = notes.commit()
-            assert f"{host} is off" in notes.said("deploy")
+            # The site has a volume on that host, which no recovery point can have.
+            code, refusal = notes.run("corrente deploy")
+            assert code != 0 and [grown.versions(other) for other in others] == [{good}] * 2
+            assert f"{host} is off" in notes.type(re.findall(r"`(corrente .* --skip-recovery-point)`", refusal)[0])
         reads.assert_none_failed(f"without {host}, reads")
         writes.assert_none_failed(f"without {host}, writes")
         assert [grown.versions(other) for other in others] == [{newest}] * 2
