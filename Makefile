@@ -156,7 +156,7 @@ test-rare: programs ## The rare parts: what is shipped, the newest Ansible, grow
 test-changed: programs ## The parts that your changes touch; SINCE=COMMIT for another base than main
 	@$(parts) --changed=$(or $(SINCE),main)
 
-bench: programs converge pipeline ## Measure what docs/measurements.md lists, beside the last release, and draw its charts
+bench: programs converge pipeline ## Measure what docs/measurements.md lists, beside the last release, and draw its chart
 	@$(call heading,Bench)
 	@$(env); python tests/benchmarks/bench_converge.py
 	@$(env); $(harness) python tests/benchmarks/bench_release.py
@@ -172,7 +172,7 @@ bench: programs converge pipeline ## Measure what docs/measurements.md lists, be
 	@$(env); $(harness) python tests/benchmarks/bench_restore.py
 	@$(env); python tests/benchmarks/bench_pipeline.py
 	@$(env); $(harness) python tests/benchmarks/bench_owner.py
-	@$(env); tools/docs_charts.py tests/output/bench-owner-now-release.html
+	@$(env); tools/docs_charts.py
 	@$(env); tools/images.py --json postgresql >/dev/null
 	@$(env); POSTGRESQL_TEST_IMAGE=novacorrente-lab/postgresql:latest python tests/benchmarks/bench_postgresql.py
 

@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Draw the charts of docs/measurements.md: the ratios in its tables, and with REPORT the timeline of a rollout."""
+"""Draw the chart of the ratios in the tables of docs/measurements.md."""
 
-import argparse
 import html
 import pathlib
 import re
@@ -36,22 +35,5 @@ def bars(ratios: list[tuple[str, float]]) -> str:
     return "\n".join([*parts, "</svg>\n"])
 
 
-def timeline(report: str) -> str:
-    """Returns the picture in a rollout's report.html, with that page's light colours."""
-    colours = dict(reversed(re.findall(r"--(\w+): (#\w+)", report)))
-    picture = report[report.index("<svg") : report.index("</svg>")].replace("<svg", f'{SVG} font-size="12"', 1)
-    picture = picture.replace('class="name"', 'font-weight="600"')
-    return re.sub(r"var\(--(\w+)\)", lambda found: colours[found[1]], picture) + "</svg>\n"
-
-
-def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("report", nargs="?", type=pathlib.Path, metavar="REPORT", help="The file report.html.")
-    report = parser.parse_args().report
-    (DOCS / "images/ratios.svg").write_text(bars(ratios_in((DOCS / "measurements.md").read_text())))
-    if report:
-        (DOCS / "images/release.svg").write_text(timeline(report.read_text()))
-
-
 if __name__ == "__main__":
-    main()
+    (DOCS / "images/ratios.svg").write_text(bars(ratios_in((DOCS / "measurements.md").read_text())))

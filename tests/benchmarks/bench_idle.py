@@ -14,7 +14,7 @@ import time
 from harness import lab_hosts, released, support, user_project
 from harness.app_site import Site
 
-RELEASE = "6e1bd402"
+RELEASE = released.LAST
 BOTH = ["postgresql", "redis"]
 # The last number of the address, the release, and the services.
 HOSTS = {"idle-old": (230, RELEASE, BOTH), "idle-new": (231, "", BOTH), "idle-bare": (232, "", [])}

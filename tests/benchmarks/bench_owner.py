@@ -11,7 +11,6 @@ import argparse
 import dataclasses
 import os
 import pathlib
-import shutil
 import subprocess
 import sys
 import time
@@ -84,8 +83,6 @@ def idle(_platform: Platform) -> float:
 def release(platform: Platform) -> float:
     """Keeps its report, from which tools/docs_charts.py draws the timeline."""
     seconds = platform.under_load("release", {"api_version": time.strftime("bench-%H%M%S")}, "api")
-    report = max(demo.DEMO.inventory.glob("**/reports/*/report.html"))
-    shutil.copy(report, support.OUTPUT / f"bench-owner-{platform.name}-release.html")
     return seconds
 
 

@@ -22,7 +22,7 @@ from plays import write_files
 
 from harness import released, support, user_project, visitors
 
-RELEASED = "6e1bd402"
+RELEASED = released.LAST
 APP = "web"
 NO_WAITS = {"platform_canary_seconds": 0, "platform_canary_requests": 0, "rollout_gate_healthy_time": 0, "rollout_gate_interval": 0.05}
 LOAD = ("wrk", "--threads=1", "--connections=16", "--duration=8s", f"--header=Host: {user_project.DOMAIN}")

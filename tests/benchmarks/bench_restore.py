@@ -19,11 +19,11 @@ from unittest import mock
 
 from plays import write_files
 
-from harness import app_images, lab_hosts, prod_copy, support, user_project, visitors
+from harness import app_images, lab_hosts, prod_copy, released, support, user_project, visitors
 from harness.app_site import Site
 from harness.installed import Installed
 
-RELEASED = "6e1bd402"
+RELEASED = released.LAST
 SERVICES = ("mongodb", "neo4j")
 # Requests a second.
 RATE = 4
