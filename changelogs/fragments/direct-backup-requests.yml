@@ -1,3 +1,0 @@
----
-bugfixes:
-  - The backups' checks of MinIO and of a drill's containers went through a proxy from the environment.
