@@ -122,8 +122,7 @@ def test_under_compose(name, tmp_path):
         else:
             lab[service] = SERVERS.get(keys["image"], {"image": f"{support.LAB}/{keys['image']}"})
     write_files(folder, {"compose.yaml": document, "compose.override.yaml": {"services": lab}})
-    # Docker fails if two containers fill a volume at the same time.
-    compose = "docker-compose", "--parallel=1", f"--project-directory={folder}", f"--project-name=e2e-compose-{name}"
+    compose = "docker-compose", f"--project-directory={folder}", f"--project-name=e2e-compose-{name}"
 
     def ask(path):
         try:
@@ -135,8 +134,13 @@ def test_under_compose(name, tmp_path):
             return 0, repr(error)
 
     try:
+        # Docker fails if two containers fill a volume at the same time.
+        for service in lab:
+            app_images.run(*compose, "create", "--no-build", service)
         app_images.run(*compose, "up", "--no-build", "--detach")
         address = app_images.run(*compose, "port", project.app, str(project.port)).strip()
+        # A write that waits for its database would run together with its repetition.
+        support.wait_for("the databases", lambda: ask([*project.answers][-1])[0] == 200, 120, 2)
         assert_answers(ask, project.answers)
     finally:
         subprocess.run([*compose, "logs", "--tail=10"], check=False, timeout=60)

@@ -91,4 +91,4 @@ def test_the_point_is_chosen_without_the_lock(tmp_path, app, key):
     asked = f"rollback_app={app} plan_file={tmp_path}/choice.json"
     code, shown = run_playbook(tmp_path, "playbooks/internal/choose_point.yml", "-e", asked)
     assert code == 0 and key in json.loads((tmp_path / "choice.json").read_text()), shown
-    assert not (tmp_path / "journal").exists()
+    assert [file.name for file in (tmp_path / "journal").iterdir()] == ["format.json"]

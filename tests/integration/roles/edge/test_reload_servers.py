@@ -15,6 +15,7 @@ from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.cli
 
 STANDARD = {"platform_security_profile": "standard", "edge_serves_files": False, "edge_unlimited_networks": ["127.0.0.1/32"]}
 MORE = {**APPS, "news": {"port": 80, "routes": ["/news", {"host": "news.example.org", "path": "/"}]}}
+RELOADED = ("config/nginx/", "config/haproxy/", "live/")
 # Another application takes over a route.
 RENAMED = {"store" if name == "shop" else name: app for name, app in APPS.items()}
 
@@ -31,8 +32,9 @@ RENAMED = {"store" if name == "shop" else name: app for name, app in APPS.items(
 )
 def test_routes_limits_and_exclusions_are_in_reloadable_files_only(change):
     before, after = release_files(**STANDARD), release_files(**STANDARD, **change)
-    changed = {name.split("/")[1] if "/" in name else name for name in {*before, *after} if before.get(name) != after.get(name)}
-    assert changed and changed <= {"nginx", "haproxy"}
+    changed = [name for name in {*before, *after} if before.get(name) != after.get(name)]
+    # The files in live/ are not part of a release.
+    assert changed and [name for name in changed if not name.startswith(RELOADED)] == []
 
 
 def post_until(edge, stop):
