@@ -60,7 +60,7 @@ unit:
 integration:
   run: make integration
   lane: beside
-  minutes: 21
+  minutes: 15
   paths: [cli, playbooks, plugins, programs, roles, inventories, docs/runbooks, tests/integration, tests/standins, tools]
 servers-plugins:
   run: tools/check-servers -n 2 tests/integration/plugins
@@ -118,7 +118,7 @@ molecule:
 tutorial:
   run: pytest tests/e2e/manual/test_tutorial.py
   lane: beside
-  minutes: 6
+  minutes: 9
   paths: [docs/tutorial.md, examples/tutorial, cli, roles/init, roles/host, roles/docker, "plugins/*/_project",
           programs/builds]
 six-stores:
@@ -147,7 +147,7 @@ owner:
     tests/e2e/three_hosts/test_renewal.py tests/e2e/three_hosts/test_databases.py
     tests/e2e/three_hosts/test_histories.py tests/e2e/three_hosts/test_awx_jobs.py
   lane: alone
-  minutes: 70
+  minutes: 83
   paths: [execution-environment.yml, meta, roles/awx, "plugins/*/_awx", inventories/prod, inventories/README.md,
           examples/pipeline, roles/api, roles/frontend, roles/worker, roles/scheduler, roles/applier, roles/minio,
           roles/mongodb, roles/neo4j, roles/rollout, "plugins/*/_minio", "plugins/*/_neo4j", molecule, roles/tls,
@@ -181,7 +181,7 @@ recipes:
     pytest tests/e2e/one_host/test_recipes.py tests/e2e/one_host/test_updates.py
     tests/e2e/one_host/test_imported_projects.py tests/e2e/one_host/test_postgresql_upgrade.py
   lane: one-host
-  minutes: 16
+  minutes: 28
   rare: true
   paths: [examples, cli/corrente/compose, tests/e2e/apps/compose, "plugins/*/_updates", docs/guides/update-images.md]
 
@@ -229,14 +229,14 @@ scenario:
 shipped:
   run: pytest tests/e2e/shipped
   lane: alone
-  minutes: 18
+  minutes: 19
   rare: true
   paths: [inventories/prod, inventories/README.md, docs/guides/domains.md, tools/install.sh, images,
           "examples/pipeline/source/*/Dockerfile"]
 growth:
   run: pytest tests/e2e/one_host/test_growth.py
   lane: alone
-  minutes: 14
+  minutes: 16
   rare: true
   paths: [roles/postgresql, roles/redis, "plugins/*/_postgresql", "plugins/*/_redis",
           docs/guides/add-or-remove-a-host.md]
