@@ -14,8 +14,9 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driv
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.reports import archive_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.session import Answer, Channel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProbeAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import BACK, FAILED
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import BACK, FAILED, Run
 from corrente.errors import Failure, Stale
 from corrente.summary import addresses_of, version_of
 
@@ -81,9 +82,16 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
             lines.append(f"Running now: {tier} on {', '.join(host for host in hosts if hosts[host] == text)}: {text}.")
     if FAILED in run.ends():
         advice = f"Check with {site.inventory.project.command('status')}. {advice}"
-    is_named = run.ends() & {BACK, FAILED} or run.has_rolled_out()
-    title = run.verdict()["title"] if is_named else "The rollout has not succeeded"
+    title = title_of_failure(run, bool(ProbeAnswer(driver.engine.report).exceeded))
     return Failure("\n".join([f"{title}.", *lines]), advice, 2)
+
+
+def title_of_failure(run: Run, is_over_budget: bool) -> str:
+    """Returns the first words of the error. The run's own verdict leaves out the probe."""
+    if run.succeeded() and is_over_budget:
+        return "The changes were applied, but the probe's budget was exceeded"
+    is_named = not run.succeeded() and (run.ends() & {BACK, FAILED} or run.has_rolled_out())
+    return run.verdict()["title"] if is_named else "The rollout has not succeeded"
 
 
 def end(driver: Driver, advice: str, done: str) -> None:
