@@ -44,6 +44,7 @@ setup-test: ## The same, with what only tests need
 	@tools/setup.sh test
 
 programs: setup-test
+	@tools/setup.sh servers
 	@tools/programs.sh
 
 lab: setup ## Make the nine hosts
@@ -102,7 +103,6 @@ integration: setup-test ## Run the tests that start a playbook, or a small serve
 
 servers: programs ## Run gates and settings against real servers and stand-ins on this machine; ONLY=PATH for some
 	@$(call heading,Servers)
-	@tools/setup.sh servers
 	@$(env); tools/check-servers $(ONLY)
 
 apps: setup-test ## Run the example's own tests

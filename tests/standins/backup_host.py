@@ -61,7 +61,8 @@ class BackupHost:
         self.commit = os.environ.get("BACKUP_TEST_COMMIT", "")
         # Further settings.
         self.more: dict[str, t.Any] = {}
-        restic_repositories.create(self.folder / "repository" / self.tier, settings_in(self.folder).secret(self.tier))
+        if not (repository := self.folder / "repository" / self.tier).exists():
+            restic_repositories.create(repository, settings_in(self.folder).secret(self.tier))
 
     def source(self) -> pathlib.Path:
         return python_path(self.commit, self.folder)
