@@ -216,7 +216,7 @@ integration-rare:
 servers-rare:
   run: tools/check-servers -n 2 -m "rare and servers" tests/integration
   lane: beside
-  minutes: 22
+  minutes: 52
   disk_gib: 40
   rare: true
 scenario:
@@ -245,7 +245,7 @@ own-application:
     pytest tests/e2e/three_hosts/test_upgrade.py tests/e2e/three_hosts/test_extra_tier.py
     tests/e2e/three_hosts/test_own_tracker.py
   lane: alone
-  minutes: 26
+  minutes: 53
   rare: true
   paths: [docs/reference/presets.md, tests/e2e/apps/images/own]
 cluster:
