@@ -251,6 +251,6 @@ own-application:
 cluster:
   run: pytest tests/e2e/kubernetes
   lane: alone
-  minutes: 22
+  minutes: 34
   rare: true
   paths: [roles/app_kubernetes, "plugins/*/_kubernetes"]

@@ -145,7 +145,7 @@ def test_the_example_of_the_guide_gets_both_of_its_services_at_once(shop):
     page = (REPOSITORY / "docs/guides/deploy-an-application.md").read_text()
     example = re.findall(r"(?s)```yaml\n(.*?)```", page)[0]
     image = yaml.safe_load(shop.contents()[f"{ALL}/apps.yml"])["platform_apps"]["web"]["image"]
-    write_files(shop.project, {f"{ALL}/apps.yml": re.sub(r"image: .*", f"image: {image}", example)})
+    write_files(shop.project, {f"{ALL}/apps.yml": re.sub(r"image: .*", f'image: "{image}"', example)})
     shown = shop.succeed(CORRENTE, "add", "postgresql")
     assert re.findall(r"Added the group (\w+)", shown) == ["postgresql", "redis"]
 

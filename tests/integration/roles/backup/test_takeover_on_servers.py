@@ -63,8 +63,9 @@ def test_the_first_host_learns_of_a_restore_and_a_point_of_the_standby(tmp_path,
             first.restore("--no-safety-copy")
             assert server.read() == {"one": "outage"}
             state = first.succeed("run", "--scheduled")[kind.tier]
-            assert (state["kept"], state["notes"], "gap" in state) == (2, [], False)
-            assert [point["name"] for point in first.succeed("point")["points"]] == ["r1"]
+            notes = ["A restore has replaced data, so the backups begin again with a full dump."]
+            assert (state["kept"], state["notes"], "gap" in state) == (2, notes if kind is MongoDB else [], False)
+            assert {point["name"] for point in first.succeed("point")["points"]} == {"r1", report["undo"]}
             assert standby.succeed("run", "--scheduled") == {}
             assert 1 not in [number for number, _time in json.loads((first.set / "manifest.json").read_text())["ledger"]]
 
