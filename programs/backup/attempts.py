@@ -14,7 +14,7 @@ from ..backup_base.settings import Failure, Json, Settings, read, write
 from .restore import Found
 
 REPEATED = 86400.0  # seconds for which a restore that was interrupted is taken up where somebody asks for the newest backup
-CHECKED = 3600.0  # seconds for which a restore of the newest backup takes the one that its check has taken
+CHECKED = 3600.0  # seconds for which a restore of the newest backup takes the one that was staged last
 KEPT_UNDOS = 5
 
 

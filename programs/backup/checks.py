@@ -21,13 +21,8 @@ def checked(
     name: str = "",
     say: Say = staging.be_silent,
 ) -> t.Iterator[Staged]:
-    """Stages the restore, and backs up the live data. That shows that it can be done, and leaves little for later.
-
-    That backup becomes the newest. So a restore that has to begin again is told which one was checked.
-    """
+    """Stages the restore, and backs up the live data. That shows that it can be done, and leaves little for later."""
     with staging.staged(settings, asked, logins, name, say) as ready:
-        if not asked.is_named:
-            ready.attempt.note_checked(ready.found)
         try:
             for tier in ready.data if asked.safety else ():
                 say(f"{tier}: backing up the live data")

@@ -36,7 +36,7 @@ def put_into_place(settings: Settings, point: Point, ready: Staged, aside: Point
         aside["name"] = aside["undo"]
     points.add(settings, aside)
     ready.attempt.choose(ready.found)
-    exchange_all(settings, request_of(point), ready)
+    exchange_all(settings, request_of(point), ready, aside)
     undo = next(each for each in points.load(settings) if each["name"] == aside["undo"])
     return {"undo": undo, "days": points.kept_days(settings)}
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import concurrent.futures
 import contextlib
+import copy
 import math
 import time
 import typing as t
@@ -55,9 +56,14 @@ def exchange_store(settings: Settings, ready: Staged, tier: str) -> None:
     report["replaced"] = time.time()
 
 
-def exchange_all(settings: Settings, asked: Request, ready: Staged) -> None:
-    """Exchanges all stores at the same time. Raises the first Failure, once all have ended."""
+def exchange_all(settings: Settings, asked: Request, ready: Staged, aside: Point) -> None:
+    """Exchanges all stores at the same time. Raises the first Failure, once all have ended.
+
+    ``aside`` is the safety copy of this run, and empty without one.
+    """
     attempt, tiers = ready.attempt, list(ready.exchanges)
+    for tier, config in ready.configs.items():
+        config["saved_until"] = aside["moments"][tier] if aside else time.time()
     with contextlib.ExitStack() as stack:
         stack.enter_context(locked(settings.directory / together.LOCK))
         for tier in tiers:
@@ -101,7 +107,7 @@ def how_to_repeat(settings: Settings, asked: Request, found: t.Mapping[str, Foun
 
 def keep_undo(settings: Settings, name: str, aside: Point, begun: t.Collection[str]) -> Point:
     """Returns the point that undoes a restore. For a store that an earlier run has ``begun``, that run's part stays."""
-    undo: Point = {**aside, "name": name, "apps": [], "returned_to": ""}
+    undo: Point = {**copy.deepcopy(aside), "name": name, "apps": [], "returned_to": ""}
     first = next((each for each in points.load(settings) if each["name"] == name), Point(data={}))
     for tier in first["data"].keys() & begun:
         undo["data"][tier], undo["moments"][tier] = first["data"][tier], first["moments"][tier]
@@ -112,19 +118,20 @@ def keep_undo(settings: Settings, name: str, aside: Point, begun: t.Collection[s
 
 def put_into_place(settings: Settings, asked: Request, ready: Staged) -> Json:
     """Returns the report of each store."""
-    attempt, undo = ready.attempt, Point()
+    attempt, aside, undo = ready.attempt, Point(), Point()
     advice = how_to_repeat(settings, asked, ready.found)
     attempt.choose(ready.found)
     try:
         if asked.safety and ready.data:
             name = attempt.name or time.strftime("%Y%m%dT%H%M%SZ-hand", time.gmtime())
-            undo = keep_undo(settings, name, set_aside(settings, ready.data), attempt.undo)
+            aside = set_aside(settings, ready.data)
+            undo = keep_undo(settings, name, aside, attempt.undo)
     except Failure as exc:
         attempt.withdraw(ready.found)
         raise exc.with_advice(advice) from None
     attempt.remember(ready.found)
     try:
-        exchange_all(settings, asked, ready)
+        exchange_all(settings, asked, ready, aside)
     except Failure as exc:
         if attempt.chosen:
             raise

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import time
 import typing as t
 
 from ...plugins.module_utils._base.locks import locked
@@ -60,6 +59,8 @@ class Staged:
     skipped: dict[str, str]
     data: dict[str, list[str]] = dataclasses.field(default_factory=dict)
     exchanges: dict[str, list[Exchange]] = dataclasses.field(default_factory=dict)
+    # By store, the settings with which its driver has staged it.
+    configs: dict[str, Json] = dataclasses.field(default_factory=dict)
 
 
 def be_silent(_line: str) -> None:
@@ -136,21 +137,27 @@ def stage(
     stack: contextlib.ExitStack,
     settings: Settings,
     asked: Request,
+    ready: Staged,
     tier: str,
-    one: Restored,
     login: Json,
-) -> tuple[list[str], list[Exchange]]:
-    """Returns the parts of a store that are beside its live data, and what exchanges them. Raises Failure."""
+) -> None:
+    """Puts a store's backup beside its live data, and notes in ``ready`` what exchanges them. Raises Failure."""
+    one = ready.restored[tier]
     system, names = system_of(settings, tier), names_held(settings, tier, one, asked.names_in(tier))
     selections = names if asked.names_in(tier) else [asked.only]
+    if not selections:
+        ready.skipped[tier] = f"the backup has none of {', '.join(asked.names_in(tier))}"
+        del ready.found[tier], ready.restored[tier]
+        return
     if names and not getattr(system, "ONE_AT_A_TIME", False):
         selections = [",".join(names)]
-    config = {**settings.tiers[tier], "recovery": asked.recovers, "began": time.time(), "exact": bool(names)}
+    config = {**settings.tiers[tier], "recovery": asked.recovers, "exact": bool(names)}
     config.update(removes=asked.point is not None, lock=settings.set_of(tier).with_suffix(".lock"))
+    ready.data[tier], ready.configs[tier] = names, config
     try:
         with restore.timed(one.report["phases"], "stage"):
             given = config, settings.ca_file, one.home, one.revived, login
-            return names, [stack.enter_context(system.staged(*given, only)) for only in selections]
+            ready.exchanges[tier] = [stack.enter_context(system.staged(*given, only)) for only in selections]
     except Failure:
         raise
     except Exception as exc:  # each client has its own errors, as for a wrong password
@@ -183,14 +190,18 @@ def staged(
                 back_up_live(settings, tier)
         if asked.point:
             points.check(settings, {**asked.point, "data": {tier: asked.names_in(tier) for tier in tiers}})
-        found = find_all(settings, moments_of(asked, attempt, tiers))
-        ready = Staged(attempt, found, load_all(settings, asked, found, scratch, say), skipped)
-        for tier, one in list(ready.restored.items()):
-            say(f"{tier}: putting the restored data beside the live ones")
-            names, exchanges = stage(stack, settings, asked, tier, one, logins[tier])
-            if exchanges:
-                ready.data[tier], ready.exchanges[tier] = names, exchanges
-            else:
-                skipped[tier] = f"the backup has none of {', '.join(asked.names_in(tier))}"
-                del ready.found[tier], ready.restored[tier]
+        moments = moments_of(asked, attempt, tiers)
+        found = find_all(settings, moments)
+        # If this is killed, the newest backup may soon be one of the damage. A repetition takes the same as now.
+        if not asked.is_named:
+            attempt.note_checked(found)
+        try:
+            ready = Staged(attempt, found, load_all(settings, asked, found, scratch, say), skipped)
+            for tier in list(found):
+                say(f"{tier}: putting the restored data beside the live ones")
+                stage(stack, settings, asked, ready, tier, logins[tier])
+        except Failure:
+            # What an earlier run has chosen stays, since its backup of the live data may be the newest.
+            attempt.forget_checked([tier for tier in tiers if moments[tier] is None])
+            raise
         yield ready

@@ -29,9 +29,11 @@ These are optional:
     STAYS_AS_FILES = True                                  a restore beside the platform leaves a directory, and no server
 
 The exchange and `dry_run` may return notes for the report. The `config` of `staged` also has "recovery", which is true
-in a disaster recovery, "began", the time at which the restore began, and "lock", the path of the set's lock. With
-"exact", `only` names whole databases. With "removes", what the backup lacks is removed from the parts that `only`
-names. The `config` of `collect` may have a "cut" (meeting.py), and "parts": no others need to be up to date.
+in a disaster recovery, and "lock", the path of the set's lock. Before the exchange it gets "saved_until": later writes
+are in no safety copy. With "exact", `only` names whole databases. With "removes", what the backup lacks is removed from
+the parts that `only` names.
+
+The `config` of `collect` may have a "cut" (meeting.py), and "parts": no others need to be up to date.
 Its "taken_over" is the end of a newer backup by another backup host, or 0. With "spares_hosts", which `dry_run` gets
 too, a host that is off is a note and no failure.
 """

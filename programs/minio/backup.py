@@ -224,7 +224,7 @@ def fitting_copies(
         if bucket not in config.get("absent", ()):
             index.read_listing(server)
         # Without versions, what clients write during the restore would be in no backup.
-        copies[bucket] = Copy(server, index, math.inf if versioned else config.get("began", math.inf))
+        copies[bucket] = Copy(server, index, math.inf if versioned else config.get("saved_until", math.inf))
         needed += copies[bucket].growth(versioned)
     if needed > (free := server.free_bytes()):
         lack = f"The restore needs {needed >> 20} MiB, and {free >> 20} MiB are free."
@@ -303,8 +303,7 @@ def staged(
     if manifest.get("indexed"):
         with contextlib.ExitStack() as stack:
             fitting_copies(stack, target, server, home, buckets)
-    # What was written while this waited is in the safety copy.
-    yield lambda: bring({**config, "began": time.time()}, ca_file, home, revived, login, only)
+    yield lambda: bring(config, ca_file, home, revived, login, only)
 
 
 def bring(config: Json, ca_file: str, home: pathlib.Path, revived: Revived, login: Json, only: str) -> list[str]:

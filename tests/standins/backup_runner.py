@@ -4,13 +4,12 @@
     backup_runner.py FOLDER BREAKPOINT ARGUMENT...
 
 BREAKPOINT is empty, or MODULE:FUNCTION:PATTERN. After the first call of that function whose arguments match the
-pattern, the program creates FOLDER/paused and waits until the file is gone. FUNCTION#2 takes the second such call.
+pattern, the program creates FOLDER/paused and waits until the file is gone.
 """
 
 from __future__ import annotations
 
 import importlib.util
-import itertools
 import os
 import pathlib
 import pkgutil
@@ -34,16 +33,16 @@ def own(name: str) -> str:
 
 def set_breakpoint(where: str, mark: pathlib.Path) -> None:
     module, function, pattern = where.split(":", 2)
-    function, _, number = function.partition("#")
     if module.startswith("programs."):
         module = own(module.removeprefix("programs."))
     parent, _, name = f"{module}.{function}".rpartition(".")
     owner = pkgutil.resolve_name(parent)
-    original, calls = getattr(owner, name), itertools.count(1)
+    original, pending = getattr(owner, name), [True]
 
     def pausing(*arguments: t.Any, **options: t.Any) -> t.Any:
         result = original(*arguments, **options)
-        if re.search(pattern, repr((arguments, options))) and next(calls) == int(number or 1):
+        if pending and re.search(pattern, repr((arguments, options))):
+            pending.clear()
             mark.touch()
             while mark.exists():
                 time.sleep(0.05)

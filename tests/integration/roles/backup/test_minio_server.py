@@ -102,8 +102,7 @@ def test_writes_during_a_restore_stay_in_a_bucket_without_versions(host):
     for name in ("damaged", "rewritten", "stray", "reused"):
         host.server.write(name, "damage", "plain")
     during = dict.fromkeys(["rewritten", "reused", "new"], "during")
-    # The first call stages the restore, and the second begins the exchange.
-    with host.paused("programs.minio.backup:restorable_buckets#2:", "restore", "--into-place"):
+    with host.paused("programs.backup.replacement:set_aside:", "restore", "--into-place"):
         for name, value in during.items():
             host.server.write(name, value, "plain")
     assert host.server.read("plain") == {"damaged": "old", **during}

@@ -48,7 +48,7 @@ def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(t
         write_all(server, "good")
         if kind is Redis:
             server.client.set("first-database", 1)
-        moment = host.back_up()
+        host.back_up()
         write_all(server, "damage")
         if where == REPLACED:
             time.sleep(60 - time.time() % 60)  # for an entry of the ledger that the backup lacks
@@ -63,8 +63,7 @@ def test_after_a_killed_restore_a_backup_a_drill_a_restore_and_a_recovery_pass(t
         assert kind is not Neo4j or not (server.member.work / replace.INCOMING).exists()
         host.succeed("drill")
         # Without a safety copy, the newest backup stays the one with all that the killed restore has left.
-        # A graph is sent before the restore begins, so no attempt is there to be repeated.
-        host.restore("--no-safety-copy", *([f"--to={moment}"] if kind is Neo4j else []))
+        host.restore("--no-safety-copy")
         assert server.read() == GOOD
         host.recover()
         assert server.read() == left

@@ -4,6 +4,7 @@
 import contextlib
 import time
 import types
+from unittest import mock
 
 import pytest
 from backup_program import Failure, aside_at, code, into_place, part, settings_in, snapshots
@@ -110,6 +111,24 @@ def test_the_restore_takes_the_checked_backup_and_the_next_one_the_newest(store)
     newest = store.spans[-1][1]
     store.restore()
     assert store.replaced == [20, newest] and newest > 20
+
+
+def test_a_restore_that_is_killed_while_it_stages_takes_the_same_backup_again(store, monkeypatch):
+    with monkeypatch.context() as killed, pytest.raises(KeyboardInterrupt):
+        killed.setattr(store, "fail", mock.Mock(side_effect=[None, KeyboardInterrupt]))
+        store.restore()
+    store.back_up(store.settings, store.tier)
+    store.restore()
+    assert store.replaced == [20]
+
+
+def test_a_repetition_that_is_refused_keeps_the_checked_backup(store):
+    store.check()
+    store.faults["target"] = "NO_ROOM"
+    assert code(store.restore) == "NO_ROOM"
+    store.faults.clear()
+    store.restore()
+    assert store.replaced == [20]
 
 
 def test_a_refusal_leaves_the_newest_backup_the_newest(store):
