@@ -42,7 +42,7 @@ def test_a_mistyped_gateway_stops_the_move_and_the_hosts_keep_serving():
     mistyped = {"gateway": {**controllers.GATEWAY, "name": "pubilc"}}
     with visitors.traffic(lambda _number: visitors.ask("/post", method="POST", body=b"1"), rate=10) as seen:
         refused = lab.deploy("gateway-refused", apps(), cluster={**lab.CLUSTER, **mistyped})
-        # The hosts are asked only once the cluster's entry is right.
+        # The hosts' records are checked only if the inventory has no other error.
         leaving = lab.deploy("gateway-leaving", apps(), cluster={**lab.CLUSTER, "gateway": controllers.GATEWAY})
         # A deployer cannot read Gateways, so it has to name the listeners, and only the gate can tell.
         deployer = {**lab.as_account("platform-deployer"), "gateway": {**mistyped["gateway"], "listeners": ["secure"]}}
@@ -51,6 +51,7 @@ def test_a_mistyped_gateway_stops_the_move_and_the_hosts_keep_serving():
     assert refused.code != 0 and "KUBERNETES_GATEWAY" in refused.text and "nothing has been changed" in refused.text
     assert leaving.code != 0 and "nothing has been changed: KUBERNETES_LEAVES_EDGE" in leaving.text
     assert [run.code != 0 and "KUBERNETES_ROUTE" in run.text for run in stopped] == [True, True]
+    assert ["KUBERNETES_REFUSED" in run.text for run in stopped] == [False, False]
 
 
 def test_the_gateway_serves_it_only_with_tls_and_without_its_metrics():

@@ -11,6 +11,7 @@ from ....module_utils._release.model import CHANGED, CURRENT, NEW, RELOAD
 from ..._apps.tier import PAGES, ROLE
 from ..._catalog.probes import is_new
 from ..desired.adoption import images_of
+from ..desired.intent import is_recorded
 from ..model import (
     BACK,
     CHORE,
@@ -359,7 +360,8 @@ def to_roll_back(run: Run, tier: str) -> dict[str, Staged]:
         staged = run.staged(tier, host)
         earlier = DONE if staged.get("state") == CURRENT or staged.get("unfinished") else ""
         before = last_good(staged) or staged.get("current")
-        if (app := run.desired.apps.get(tier)) and app.current:
+        # An application that moves to a cluster is still in the record, with releases that only the hosts have.
+        if is_recorded(run.catalog[tier]) and (app := run.desired.apps.get(tier)) and app.current:
             # A member that lacks the set is stopped afterwards.
             before = app.current.releases.get(host)
         if run.outcomes.get((Subject(tier), host), earlier) == DONE and before and before != staged["release"]:

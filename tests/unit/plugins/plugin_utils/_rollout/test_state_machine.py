@@ -8,6 +8,7 @@ from __future__ import annotations
 import pytest
 from role_tiers import SOURCES
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._desired.model import App, ReleaseSet
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.catalog import Source, build
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout import model
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import PROBE, Part, Subject, Turn
@@ -331,6 +332,14 @@ def test_all_that_was_changed_is_rolled_back_newest_first(end, rolls_back):
 def test_what_a_killed_run_has_changed_is_rolled_back_too():
     staged = {"a": {**CURRENT, "release": "new", "current": "new"}, "b": CHANGED, "c": {**CHANGED, "unfinished": True}, "d": CHANGED, "e": CURRENT}
     assert rolled_back(run_of({"redis": staged}, {"b": ended(redis="back")})) == [("redis", "a"), ("redis", "c")]
+
+
+@pytest.mark.parametrize(("remote", "before"), [({}, ["on-hosts"]), ({"name": "prod"}, [])])
+def test_a_failed_move_to_a_cluster_asks_it_for_no_release_of_the_hosts(remote, before):
+    run = run_of({"web": {"a": NEW}}, {"a": ended(web="done", web_whole="failed")})
+    run.catalog["web"] = {**run.catalog["web"], "remote": remote}
+    run.desired.apps["web"] = App(hosts=["a"], set="s1", sets=[ReleaseSet("s1", {"a": "on-hosts"}, [], False)])
+    assert [staged["release"] for staged in turns.to_roll_back(run, "web").values()] == before
 
 
 def test_a_failed_final_gate_collects_diagnostics_and_names_who_cannot_be_rolled_back():
