@@ -14,7 +14,6 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driv
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.reports import archive_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.session import Answer, Channel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
-from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProbeAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import BACK, FAILED, Run
 from corrente.errors import Failure, Stale
@@ -82,14 +81,14 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
             lines.append(f"Running now: {tier} on {', '.join(host for host in hosts if hosts[host] == text)}: {text}.")
     if FAILED in run.ends():
         advice = f"Check with {site.inventory.project.command('status')}. {advice}"
-    title = title_of_failure(run, bool(ProbeAnswer(driver.engine.report).exceeded))
+    title = title_of_failure(run, driver.engine.report.get("outcome", {}))
     return Failure("\n".join([f"{title}.", *lines]), advice, 2)
 
 
-def title_of_failure(run: Run, is_over_budget: bool) -> str:
-    """Returns the first words of the error. The run's own verdict leaves out the probe."""
-    if run.succeeded() and is_over_budget:
-        return "The changes were applied, but the probe's budget was exceeded"
+def title_of_failure(run: Run, reported: Values) -> str:
+    """Returns the first words of the error. ``reported`` is the outcome in the probe's report, if there is one."""
+    if run.succeeded() and not reported.get("good", True):
+        return str(reported["title"])
     is_named = not run.succeeded() and (run.ends() & {BACK, FAILED} or run.has_rolled_out())
     return run.verdict()["title"] if is_named else "The rollout has not succeeded"
 

@@ -71,18 +71,18 @@ def test_what_runs_after_a_failure(answer, said):
 
 
 @pytest.mark.parametrize(
-    ("succeeded", "rolled_out", "is_over_budget", "title"),
+    ("succeeded", "rolled_out", "reported", "title"),
     [
-        (True, True, False, "The rollout has not succeeded"),
-        (True, True, True, "The changes were applied, but the probe's budget was exceeded"),
-        (False, True, True, "the verdict"),
-        (False, False, False, "The rollout has not succeeded"),
+        (True, True, {"good": True, "title": "Succeeded"}, "The rollout has not succeeded"),
+        (True, True, {"good": False, "title": "the report"}, "the report"),
+        (False, True, {"good": False, "title": "the report"}, "the verdict"),
+        (False, False, {}, "The rollout has not succeeded"),
     ],
 )
-def test_an_error_never_begins_with_a_success(succeeded, rolled_out, is_over_budget, title):
+def test_an_error_never_begins_with_a_success(succeeded, rolled_out, reported, title):
     answers = {"succeeded": succeeded, "has_rolled_out": rolled_out, "ends": set(), "verdict": {"title": "the verdict"}}
     run = mock.Mock(**{f"{name}.return_value": answer for name, answer in answers.items()})
-    assert ending.title_of_failure(run, is_over_budget) == title
+    assert ending.title_of_failure(run, reported) == title
 
 
 def test_the_plan_keeps_its_notes_and_drops_its_table():
