@@ -43,7 +43,8 @@ setup-test: ## The same, with what only tests need
 	@$(call heading,Set up this machine for tests)
 	@tools/setup.sh test
 
-programs: setup-test
+programs:
+	@$(call heading,Set up this machine for tests on servers)
 	@tools/setup.sh servers
 	@tools/programs.sh
 

@@ -5,7 +5,7 @@
 #   tools/setup.sh [test|servers]
 #
 # Can be repeated and interrupted; says nothing and takes a second where there is nothing to do.
-# `test` adds what only tests need, and `servers` rsyslog and strace.
+# `test` adds what only tests need, and `servers` also rsyslog and strace.
 # An engine that answers on DOCKER_HOST or the machine's socket is used as it is, otherwise (or with LAB_ENGINE=own) one is
 # started for the lab alone. An ordinary user needs sudo, and is told what changes on the machine.
 # What other tools need to know is written to .cache/env.
@@ -58,14 +58,14 @@ packages() {
   elif ! engine_address >/dev/null && ! PATH="$PATH:/usr/sbin:/sbin" command -v dockerd >/dev/null; then
     want+=(docker.io iptables)
   fi
-  if [ "$purpose" = test ] && [ ! -e /usr/bin/chromium ] && [ ! -e /usr/bin/chromium-browser ] && [ ! -e /snap/bin/chromium ]; then
+  if [ "$purpose" != demo ] && [ ! -e /usr/bin/chromium ] && [ ! -e /usr/bin/chromium-browser ] && [ ! -e /snap/bin/chromium ]; then
     case "$(. /etc/os-release && echo "$ID")" in
       ubuntu) want+=(chromium-browser) ;;
       *) want+=(chromium) ;;
     esac
   fi
   # The apps' tests start servers of their own.
-  if [ "$purpose" = test ]; then
+  if [ "$purpose" != demo ]; then
     want+=(libfaketime nftables rsync wrk redis-server redis-sentinel prometheus prometheus-alertmanager haproxy)
     command -v mvn >/dev/null || want+=(maven)
     command -v java >/dev/null || want+=(default-jre-headless)
