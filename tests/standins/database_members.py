@@ -21,6 +21,7 @@ from ports import WORKER
 from program_names import COLLECTIONS, PACKAGE
 from projects import Machine
 
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.stored_format import FORMAT
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._apps import services
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._catalog.descriptor import complete
 
@@ -122,7 +123,7 @@ class Site:
             "project/inventories/prod/hosts.yml": {name: {"hosts": {"node1": {}}} for name in (*TIERS, "app")},
             "project/inventories/prod/group_vars/all/main.yml": variables,
         }
-        write_files(home, files)
+        write_files(home, {**files, "srv/journal/format.json": json.dumps({"format": FORMAT})})
 
     def start(self, *words, **options):
         streams = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
