@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
 import typing as t
@@ -21,11 +22,15 @@ from .._desired import (
     stored,
 )
 from .._desired.model import Desired, as_json
+from .._haproxy.client import SOCKET, Haproxy, HaproxyError, Server
 from .._host import disks
 from .._release import kept_files
 from .._release.engine import Engine
 from .._release.model import PROXY
 from .._release.on_disk import Releases
+
+# Seconds for the requests from before a maintenance page. WebSockets never end, and visitors wait meanwhile.
+LAST_REQUESTS = 5
 
 
 def restart(root: str, name: str) -> None:
@@ -38,6 +43,16 @@ def restart(root: str, name: str) -> None:
             docker.output("restart", each.name)
 
 
+def await_requests(root: str, backends: t.Container[str]) -> None:
+    """Waits until this host's edge has no request left for these backends. A stop would cut them off."""
+
+    def have_ended(servers: dict[str, Server]) -> bool:
+        return not any(server.sessions for name, server in servers.items() if name.partition("/")[0] in backends)
+
+    with contextlib.suppress(HaproxyError):
+        Haproxy(os.path.join(root, SOCKET), Journal(root)).wait(have_ended, LAST_REQUESTS)
+
+
 def act(
     check: bool,
     root: str,
@@ -47,11 +62,13 @@ def act(
     histories: bool = False,
     closes: bool = False,
     resumed: t.Sequence[str] = (),
+    backends: t.Sequence[str] = (),
 ) -> Json:
     """Keeps the newer copy of the record, applies its holds and singletons, and observes its members and ``apps``.
 
-    A run that ``closes`` begins the hold of an operation. The holds of the ``resumed`` applications end even if the
-    record does not know them. With ``histories`` it returns each member's own release sets.
+    A run that ``closes`` begins the hold of an operation, and waits for the last requests to the ``backends``. The
+    holds of the ``resumed`` applications end even if the record does not know them. With ``histories`` it returns
+    each member's own release sets.
     """
     found: dict[str, t.Any] = {"changed": False}
     if (own_format := stored_format.of_host(root)) > stored_format.FORMAT:
@@ -68,6 +85,8 @@ def act(
     if not check and "desired" not in found:
         found["changed"] = holds.apply(root, desired, closes, resumed)
         found["changed"] |= singletons.apply(root, desired, host, functools.partial(restart, root))
+        if backends:
+            await_requests(root, backends)
     seen = observation.observe(root, desired, apps)
     seen.format = own_format
     if histories:

@@ -308,6 +308,7 @@ class StateOptions(t.TypedDict, total=False):
     histories: bool
     closes: bool
     resumed: list[str]
+    backends: list[str]
 
 
 class ExchangeState(TypedCall, module="desired_state"):

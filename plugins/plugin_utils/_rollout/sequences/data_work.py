@@ -290,7 +290,9 @@ class DataWork:
         """Gives visitors the maintenance page, and stops the applications. All hosts end a step before the next."""
         failed: Causes = {}
         if apps or pages:
-            answers = yield from self.reconciler.observe(closes=True)
+            closed = [(name, self.run.catalog[name]["backend"]) for name in pages if name in self.run.catalog]
+            backends = [backend["name"] or name for name, backend in closed if backend]
+            answers = yield from self.reconciler.observe(closes=True, backends=backends)
             failed = {host: answer.message for host, answer in answers.items() if answer.is_error}
         # Callers come before what they use, so that they can finish their work.
         for group in reversed(parallel.independent(entry for name, entry in self.run.catalog.items() if name in apps)):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
 import http.client
 import http.server
@@ -19,6 +20,8 @@ import pytest
 from ports import free_ports
 
 from ansible_collections.novacorrente.platform.plugins.module_utils._base.journal import Journal
+from ansible_collections.novacorrente.platform.plugins.module_utils._base.times import wait_until
+from ansible_collections.novacorrente.platform.plugins.module_utils._functions import desired_state
 from ansible_collections.novacorrente.platform.plugins.module_utils._haproxy.client import SOCKET, Haproxy
 
 HAPROXY = shutil.which("haproxy", path="/usr/sbin:/usr/bin:/usr/local/sbin:/usr/local/bin")
@@ -131,6 +134,19 @@ def edge(tmp_path_factory: pytest.TempPathFactory, run_module: Run) -> t.Iterato
         edge.stop()
         for member in edge.members.values():
             member.stop()
+
+
+def test_a_hold_waits_for_the_requests_of_its_own_backends(edge):
+    haproxy = Haproxy(str(edge.socket), Journal(str(edge.root)))
+
+    def requests_after(*backends):
+        desired_state.act(False, str(edge.root), "node1", {}, [], closes=True, backends=backends)
+        return sum(server.sessions for server in haproxy.servers().values())
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        pool.submit(edge.get, "/slow")
+        wait_until(requests_after, 5, 0.01, bool)
+        assert (requests_after("other"), requests_after("api")) == (1, 0)
 
 
 def test_a_drain_waits_for_requests_outlives_a_restart_and_ends(edge: Edge):

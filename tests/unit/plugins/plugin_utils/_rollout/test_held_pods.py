@@ -14,10 +14,10 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.seq
 
 APPS = {
     "shop": {"image": "r/shop:1", "kubernetes": "prod", "port": 8000, "uses": ["mongodb"]},
-    "front": {"image": "r/front:1", "hosts": "app", "uses": ["shop", "mongodb"]},
+    "front": {"image": "r/front:1", "hosts": "app", "port": 8000, "routes": ["/"], "uses": ["shop", "mongodb"]},
     "pod": {"image": "r/pod:1", "kubernetes": "prod", "uses": ["mongodb"], "order": 5},
 }
-GROUPS = {"app": ["a"], "mongodb": ["d"], "ops": ["o"]}
+GROUPS = {"app": ["a"], "mongodb": ["d"], "ops": ["o"], "edge": ["a"]}
 
 
 def calls_of(generator):
@@ -45,8 +45,9 @@ def test_pods_are_marked_and_stopped_after_their_callers(off, acting):
     context = types.SimpleNamespace(variables={"platform_root": "/srv"})
     reconciler = Reconciler(run, present, lambda _host: context, [])
     engine = types.SimpleNamespace(run=run, everybody=present, reconciler=reconciler)
-    calls = list(calls_of(DataWork(engine, types.SimpleNamespace(catalog=catalog), "d").hold(list(APPS), [])))
+    calls = list(calls_of(DataWork(engine, types.SimpleNamespace(catalog=catalog), "d").hold(list(APPS), ["front"])))
     marks, stops = calls[: len(present)], calls[len(present) :]
     assert problems == [] and [call.host for call in marks if call.arguments["closes"]] == present
+    assert [call.arguments["backends"] for call in marks] == [["app_front"]] * len(present)
     stopped = [(call.arguments.get("tier", "front"), call.host) for call in stops]
     assert stopped == [("pod", acting), ("front", "a"), ("shop", acting)]
