@@ -45,7 +45,7 @@ def test_a_restore_takes_all_stores_of_an_application_to_one_moment_and_its_undo
     add_notes(notes)
     new = state(notes)
     with visitors.traffic(notes.count, 1) as visits:
-        restore = pages.command("docs/runbooks/restore.md", "--app", application="web", time=moment)
+        restore = pages.command("docs/runbooks/restore.md", "restore --app", application="web", time=moment)
         shown = notes.type(f"{restore} --yes")
     visits.assert_none_failed("the other application")
     assert "This returns the data of web, worker to" in shown and "The restored data are backed up." in shown
