@@ -32,8 +32,11 @@ def test_interrupted_run(notes):
     page = Runbook(notes, "outages#A run was interrupted")
     notes.edit(lambda apps: apps["other"]["env"].update(RELEASE="bad"))
     notes.kill_at("canary", "deploy")
-    assert json.loads(page.follow("Check", "lock.json"))["run"]
-    page.follow("Action", "playbook repair")
+    page.values["run"] = json.loads(page.follow("Check", "lock.json"))["run"]
+    # The run was on this machine, so its lock need not be broken.
+    repair, breaking = page.commands("Action", "playbook repair")
+    assert page.values["run"] and breaking.endswith(page.values["run"])
+    notes.type(repair)
     assert not json.loads(notes.site.on_host("cat /srv/platform/journal/lock.json || true") or "{}").get("run")
     notes.corrente("deploy")
     page.follow("Verification")
