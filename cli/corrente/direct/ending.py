@@ -14,6 +14,7 @@ from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.driv
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.reports import archive_of
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.session import Answer, Channel
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._driver.site import Site
+from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.calls.answers import ProbeAnswer
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.model import Values
 from ansible_collections.novacorrente.platform.plugins.plugin_utils._rollout.run.state import BACK, FAILED, Run
 from corrente.errors import Failure, Stale
@@ -81,7 +82,7 @@ def failure(driver: Driver, findings: t.Sequence[str], advice: str) -> Failure:
             lines.append(f"Running now: {tier} on {', '.join(host for host in hosts if hosts[host] == text)}: {text}.")
     if FAILED in run.ends():
         advice = f"Check with {site.inventory.project.command('status')}. {advice}"
-    title = title_of_failure(run, driver.engine.report.get("outcome", {}))
+    title = title_of_failure(run, ProbeAnswer(driver.engine.report).outcome)
     return Failure("\n".join([f"{title}.", *lines]), advice, 2)
 
 

@@ -113,6 +113,7 @@ class ProbeAnswer(ClockAnswer):
     exceeded: t.Sequence[str] = ()
     blind: t.Sequence[str] = ()
     noticed: t.Sequence[str] = ()
+    outcome: Json = dataclasses.field(default_factory=dict)
 
 
 class CopyAnswer(Answer):
