@@ -18,14 +18,14 @@ commands:
     pytest tests/e2e/one_host/test_commands.py tests/e2e/one_host/test_kept_files.py tests/e2e/one_host/test_team.py
     tests/e2e/one_host/test_removal.py
   lane: one-host
-  minutes: 11
+  minutes: 15
   paths: [cli, programs/ops, programs/ops_base, docs/guides/dump-and-import.md, "plugins/*/_host", playbooks/remove.yml,
           playbooks/db_import.yml, "plugins/*/_rollout/sequences/data_import.py", "plugins/*/_state", roles/init,
           "plugins/*/_release"]
 data:
   run: pytest tests/e2e/one_host/test_refusals.py tests/e2e/one_host/test_data.py
   lane: one-host
-  minutes: 20
+  minutes: 16
   paths: ["plugins/*/_rollout", "plugins/*/_backup", playbooks, roles/rollout, roles/backup, programs/backup,
           programs/volumes, cli/corrente/commands/recover.py, docs/guides/roll-back-with-data.md]
 applications:
@@ -33,7 +33,7 @@ applications:
     pytest tests/e2e/one_host/test_people.py tests/e2e/one_host/test_added_service.py tests/e2e/one_host/test_copies.py
     tests/e2e/one_host/test_jobs.py tests/e2e/one_host/test_applications.py
   lane: one-host
-  minutes: 19
+  minutes: 14
   paths: [roles/app, roles/edge, roles/host, roles/preview_proxy, "plugins/*/_apps", "plugins/*/_copies",
           "plugins/*/_edge", "plugins/*/_host", programs/copies, cli/corrente/compose, "plugins/*/_release",
           docs/guides/test-a-release.md, "plugins/*/_project"]
@@ -42,7 +42,7 @@ incidents:
     pytest tests/e2e/one_host/test_stateful_service.py tests/e2e/one_host/test_runbooks.py
     tests/e2e/one_host/test_healing.py tests/e2e/one_host/test_boot.py tests/e2e/one_host/test_off_site_backups.py
   lane: one-host
-  minutes: 14
+  minutes: 20
   paths: [docs/runbooks, docs/guides/deploy-an-application.md, playbooks, roles/app, roles/backup, programs/copies,
           programs/ops, "plugins/*/_copies", examples/mariadb, programs/backup, cli/corrente/commands/secrets.py,
           cli/corrente/commands/recover.py, docs/guides/off-site-backups.md, roles/healing, programs/watch]
@@ -70,13 +70,13 @@ servers-plugins:
 servers-cli:
   run: tools/check-servers -n 2 tests/integration/cli tests/integration/project
   lane: beside
-  minutes: 5
+  minutes: 12
   paths: [cli, programs/ops, programs/ops_base, roles/init, "plugins/*/_project", "plugins/*/_state",
           "plugins/*/_updates", "plugins/*/_secrets", tests/standins]
 servers-edge:
   run: tools/check-servers -n 2 tests/integration/roles/edge
   lane: beside
-  minutes: 3
+  minutes: 4
   paths: [roles/edge, "plugins/*/_edge", tests/standins, inventories/prod]
 servers-monitoring:
   run: >-
@@ -88,7 +88,7 @@ servers-monitoring:
 servers-backup:
   run: tools/check-servers -n 2 --ignore-glob='*/test_stores_together.py' tests/integration/roles/backup
   lane: beside
-  minutes: 12
+  minutes: 15
   paths: [roles/backup, programs/backup, programs/backup_base, programs/volumes, tests/standins]
 servers-postgresql:
   run: tools/check-servers -n 2 tests/integration/roles/postgresql
@@ -98,22 +98,22 @@ servers-postgresql:
 servers-roles:
   run: tools/check-servers -n 2 --ignore-glob='*/roles/*/*' tests/integration/roles
   lane: beside
-  minutes: 11
+  minutes: 8
   paths: [roles, tests/standins, inventories/prod]
 example:
   run: make apps && tools/check-servers apps
   lane: beside
-  minutes: 8
+  minutes: 12
   paths: [examples/pipeline]
 images:
   run: pytest tests/integration/test_stand_ins.py tests/integration/test_private_clone.py
   lane: beside
-  minutes: 1
+  minutes: 2
   paths: [images, examples, tests/images, tools/images.py]
 molecule:
   run: make molecule-quick
   lane: beside
-  minutes: 3
+  minutes: 4
   paths: [molecule, roles/mongodb, roles/lab, "plugins/*/_mongodb", "plugins/*/_lab"]
 tutorial:
   run: pytest tests/e2e/manual/test_tutorial.py
@@ -124,13 +124,13 @@ tutorial:
 six-stores:
   run: tools/check-servers tests/integration/roles/backup/test_stores_together.py
   lane: beside
-  minutes: 9
+  minutes: 12
   paths: [programs/backup, programs/backup_base, programs/minio, programs/mongodb, programs/neo4j, programs/postgresql,
           programs/redis, programs/volumes]
 frozen:
   run: tools/check-servers -n 2 tests/frozen
   lane: beside
-  minutes: 10
+  minutes: 12
   paths: [playbooks, plugins, programs, roles, tests/standins]
 
 browser:
@@ -164,7 +164,7 @@ kubernetes:
 move:
   run: pytest tests/e2e/one_host/test_move.py
   lane: one-host
-  minutes: 16
+  minutes: 20
   rare: true
   paths: [roles/move, programs/move, cli/corrente/commands/move.py, cli/corrente/new_servers.py,
           docs/guides/add-or-remove-a-host.md]
