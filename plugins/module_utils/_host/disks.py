@@ -60,8 +60,13 @@ def reserves_of(root: str) -> list[str]:
     return [os.path.realpath(link) for link in glob.glob(f"{glob.escape(root)}/journal/reserve-*")]
 
 
+def holds_space(path: str) -> bool:
+    """Tells whether a reserve is whole. A copy of the disk may have made it a sparse file, which frees nothing."""
+    return os.path.exists(path) and os.stat(path).st_blocks * 512 >= RESERVE
+
+
 def keep_reserves(root: str) -> None:
-    if (known := reserves_of(root)) and all(map(os.path.exists, known)):
+    if (known := reserves_of(root)) and all(map(holds_space, known)):
         return
     for number, directory in enumerate(one_on_each_disk(needed_by_rollouts(root))):
         disk, path = os.statvfs(directory), os.path.join(directory, RESERVE_FILE)
